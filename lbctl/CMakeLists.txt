@@ -118,6 +118,8 @@ add_library(lbctl_changes STATIC
     changes/canary_probes.c
     changes/change.c
     changes/confirm.c
+    changes/decider.c
+    changes/guard_evidence.c
     changes/ipvs_connections.c
     changes/drain.c
     changes/drain_node.c
@@ -126,6 +128,7 @@ add_library(lbctl_changes STATIC
     changes/other_route.c
     changes/override_effects.c
     changes/overrides.c
+    changes/probes.c
     changes/propagation.c
     changes/reload.c
     changes/rollback.c

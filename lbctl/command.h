@@ -82,6 +82,7 @@ int hf_command_drain(const struct hf_context *context);
 int hf_command_undrain(const struct hf_context *context);
 int hf_command_wait(const struct hf_context *context);
 int hf_command_disable(const struct hf_context *context);
+int hf_command_enable(const struct hf_context *context);
 int hf_command_activate(const struct hf_context *context);
 int hf_command_weight(const struct hf_context *context);
 int hf_command_forget(const struct hf_context *context);

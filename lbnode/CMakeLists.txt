@@ -19,7 +19,6 @@ target_link_libraries(lbnode_cluster_core PUBLIC holdfast)
 add_library(lbnode_discovery_core STATIC
     discovery/core/identity.c
     discovery/core/members.c
-    discovery/core/predecessors.c
     discovery/core/removed.c)
 target_link_libraries(lbnode_discovery_core PUBLIC holdfast)
 
@@ -89,7 +88,8 @@ add_library(lbnode_health_core STATIC
     health/core/pool_status.c
     health/core/preferred.c
     health/core/undrain.c
-    health/core/holds.c
+    health/core/outage_guard.c
+    health/core/override_index.c
     health/core/split_brain.c
     health/core/override.c
     health/core/pending.c
@@ -372,7 +372,8 @@ target_link_libraries(lbnode_config PUBLIC lbnode_own_backend lbnode_config_core
 add_library(lbnode_migration_core STATIC
     migration/core/cause_texts.c
     migration/core/entries.c
-    migration/core/history.c)
+    migration/core/history.c
+    migration/core/overrides.c)
 target_link_libraries(lbnode_migration_core PUBLIC lbnode_config_core lbnode_health_core)
 
 # Converts the state directory of earlier releases.
@@ -419,7 +420,7 @@ add_library(lbnode_control STATIC
     control/test_connection.c
     control/vip_drains.c)
 target_link_libraries(lbnode_control PUBLIC lbnode_balance lbnode_reach lbnode_config
-                      lbnode_control_core m)
+                      lbnode_control_core lbnode_migration_core m)
 
 add_executable(lbnode events.c warm_start.c loop_steps.c main.c open_steps.c run.c steps.c)
 target_link_libraries(lbnode PRIVATE lbnode_control lbnode_migration)

@@ -42,6 +42,7 @@ add_library(holdfast STATIC
     config/config.c
     config/digest.c
     config/edit.c
+    config/predecessors.c
     config/effective.c
     config/fault.c
     config/service_file.c

@@ -166,7 +166,7 @@ hf_test(unit connections lbctl_changes)
 hf_test(unit lbctl/canary lbctl_changes)
 hf_test(unit lib/config/effective config_file)
 hf_test(unit lbctl/apply_guards config_file lbctl_config)
-hf_test(unit lbctl/diff config_file lbctl_config)
+hf_test(unit lbctl/diff config_file lbctl_changes)
 hf_test(unit next_hops lbctl_problems)
 hf_test(unit consul feed_core)
 hf_test(unit feed_url feed_core holdfast_curl)
@@ -193,7 +193,8 @@ hf_test(unit health/health health_node sync_core)
 hf_test(unit health/override health_node)
 add_library(health_cluster STATIC unit/health/cluster.c)
 target_link_libraries(health_cluster PUBLIC config_file health_node)
-hf_test(unit health/hold health_cluster)
+hf_test(unit health/independent_overrides health_cluster)
+hf_test(unit health/outage_guard health_cluster)
 hf_test(unit health/override_renames health_cluster)
 hf_test(unit health/pending health_cluster)
 hf_test(unit health/slow_start health_cluster)
@@ -302,9 +303,10 @@ hf_test(unit lbhost/census holdfast)
 target_sources(census_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/load/census.c ${host_results})
 add_executable(sim_passive sim/passive/main.c sim/passive/node.c sim/passive/servers.c ${host_results})
 target_link_libraries(sim_passive PRIVATE health_node sync_core lbnode_passive_core seed m)
-add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/config_commands.c sim/state/faults.c
-               sim/state/layout.c sim/state/main.c sim/state/node.c sim/state/verdict.c sim/state/world.c)
-target_link_libraries(sim_state PRIVATE health_node sim lbnode_announce_core lbnode_config_core)
+add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/config_commands.c
+               sim/state/faults.c sim/state/layout.c sim/state/main.c sim/state/node.c sim/state/override_commands.c
+               sim/state/verdict.c sim/state/world.c)
+target_link_libraries(sim_state PRIVATE health_node sim lbnode_announce_core lbnode_config_core lbctl_config)
 add_executable(sim_failover sim/failover/faults.c sim/failover/main.c sim/failover/node.c sim/failover/world.c)
 target_link_libraries(sim_failover PRIVATE health_node sim lbnode_announce_core)
 add_executable(sim_lists sim/lists/events.c sim/lists/main.c sim/lists/node.c sim/lists/verdict.c)
@@ -623,7 +625,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     set(seeds ${stored}/lib/default.notices,${CMAKE_CURRENT_SOURCE_DIR}/compat/1f2c6d9d/stored/lib/default.notices,${stored}/lib/bgp/default.drained)
     hf_fuzz(kept ${seeds},${CMAKE_CURRENT_SOURCE_DIR}/fuzz/holds.notices,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/decisions.drained
             health_node.c ${health_core} ${migration} ${PROJECT_SOURCE_DIR}/lbnode/cluster/core/shared_state.c
-            ${discovery}/core/members.c ${discovery}/core/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c
+            ${discovery}/core/members.c ${lib}/config/predecessors.c ${discovery}/core/removed.c ${lib}/config/digest.c ${lib}/config/sections.c
             ${PROJECT_SOURCE_DIR}/lbnode/persist/kv_file.c ${PROJECT_SOURCE_DIR}/lbnode/persist/state_file.c
             ${PROJECT_SOURCE_DIR}/lbnode/config/journal_file.c ${PROJECT_SOURCE_DIR}/lbnode/discovery/core/identity.c
             ${PROJECT_SOURCE_DIR}/lbnode/persist/saved_config.c ${rollout} ${lib}/config/summary.c ${lib}/config/text_digest.c

@@ -2,6 +2,7 @@
 /* A node's health checker together with its shared state. */
 #include "tests/health_node.h"
 
+#include <stdio.h>
 #include <stdlib.h>
 
 #include "lbnode/health/core/internal.h"
@@ -57,4 +58,12 @@ void health_node_set_nodes(struct hf_health *health, uint64_t self, const uint64
 {
 	hf_shared_set_self_id(health->shared, self);
 	hf_health_set_nodes(health, nodes, count, now);
+}
+
+struct hf_override override_of(const struct hf_health *health, const char *pool, const char *name)
+{
+	struct hf_pool_member member = { .weight = 1 };
+
+	snprintf(member.name, sizeof(member.name), "%s", name);
+	return hf_health_find_override(health, pool, &member);
 }

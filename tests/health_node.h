@@ -22,6 +22,9 @@ void health_node_delete(struct hf_health *health);
 struct hf_shared_state *shared_of(const struct hf_health *health);
 const struct hf_kv_store *store_of(const struct hf_health *health);
 
+/* Returns the override that applies to a backend of this name. */
+struct hf_override override_of(const struct hf_health *health, const char *pool, const char *name);
+
 /* Returns the cause with this text, as if another node had sent it; NULL for NULL. It is valid
  * until the next call. */
 const struct hf_cause *cause_of(const char *text);

@@ -27,7 +27,14 @@ function undrain(kind, name, o) {
 	return `lbctl undrain ${kind} ${name}${o?.hold ? ` --hold ${o.hold}` : ""}`;
 }
 
-// A node's holds are among the overrides.
+function remedyOf(o) {
+	if (o.weight)
+		return `lbctl weight ${o.target} default`;
+	if (o.action === "disable")
+		return `lbctl enable ${o.target}`;
+	return o.drained_node ? undrain("node", o.drained_node) : undrain("backend", o.target, o);
+}
+
 function entryOfOverride(o) {
 	const node = o.target.match(/^node:(.*)/)?.[1];
 
@@ -35,11 +42,12 @@ function entryOfOverride(o) {
 		return entry(`node ${node}`, said(o), o, undrain("node", node, o));
 	return entry(o.target.replace(/^\+\/(.*)/, "$1 in all pools"),
 		said(o) + (o.unknown ? " (the configuration has no such backend)" : ""), o,
-		undrain("backend", o.target, o));
+		remedyOf(o));
 }
 
 export function showOverrides(overrides, nodes) {
-	const drained = nodes.filter(n => n.draining && !n.drain?.hold).map(n =>
+	const isListed = n => overrides?.some(o => o.target === `node:${n.name}`);
+	const drained = nodes.filter(n => n.draining && !isListed(n)).map(n =>
 		entry(`node ${n.name}`, said(n.drain, "drained"), n.drain, undrain("node", n.name)));
 	const backends = (overrides ?? []).map(entryOfOverride);
 

@@ -100,3 +100,12 @@ gets_no_new_flows() { # BACKEND
     for vip in "${VIPS[@]}"; do who_answers "$vip" 100 >/dev/null; done
     [ "$(new_flows_of "$1")" = "$before" ]
 }
+
+end_all_overrides() {
+    local -a command
+    ask_for lb1 overrides '.[] | if .action == "weight" then "weight \(.target) default"
+        elif .action == "disable" then "enable \(.target)"
+        else "undrain \(.target | if startswith("node:") then "node " + .[5:] else "backend " + . end)" +
+            if .hold != "" then " --hold " + .hold else "" end end' |
+        while read -ra command; do lbctl lb1 "${command[@]}" </dev/null || true; done
+} >/dev/null

@@ -61,12 +61,10 @@ kill_programs() { local p; for p in $(programs); do kill_program "$1" $p; done; 
 start_programs() { local p; for p in $(programs) lbbgp; do start_program "$1" $p; done; }
 
 # An operator's word for a backend, said on the node.
-override() { # NODE TARGET=drain|disable|none|weight:N OPTION...
+override() { # NODE TARGET=drain|undrain|disable|enable|weight:N|weight:default OPTION...
     local target=${2%=*} word=${2#*=}
     case $word in
-        drain) lbctl "$1" drain backend "$target" "${@:3}" ;;
-        disable) lbctl "$1" disable "$target" "${@:3}" ;;
-        none) lbctl "$1" undrain backend "$target" "${@:3}" ;;
+        drain | undrain | disable | enable) lbctl "$1" "$word" backend "$target" "${@:3}" ;;
         weight:*) lbctl "$1" weight "$target" "${word#weight:}" "${@:3}" ;;
     esac
 }
@@ -106,6 +104,7 @@ drain_node() { # NODE [SECONDS]
 undrain_node() { # NODE
     start_lbnode "$1"
     start_syncd "$1"
+    wait_for 60 "$1 to be undrained" lbctl "$1" undrain node "$1"
     wait_for 60 "$1 to be in the cluster again" is_in_cluster "$1"
     wait_for 30 "$1's VIPs to be announced" is_announced "$1"
 }

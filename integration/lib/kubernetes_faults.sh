@@ -155,10 +155,9 @@ remove_backend() { # BACKEND
 restore_pools() {
     kubectl label pod $BACKEND_NAMES --overwrite app=web >/dev/null
     kubectl label node worker{1..3} $EXCLUDED- >/dev/null
-    take_back_overrides
+    end_all_overrides
     follow_pods
 }
-take_back_overrides() { local x; for x in $(ask_for lb1 overrides '.[].target'); do lbctl lb1 undrain backend "$x"; done; } >/dev/null
 # Waits until the nodes that run have the workers of the Services' pods, and routes the address by hash to them.
 follow_pods() {
     local workers x

@@ -35,7 +35,7 @@ repair_node() { # NODE
 # What operators said of backends, nodes and VIPs.
 take_back_words() {
     local x vip
-    for x in $(ask_for lb1 overrides '.[].target'); do override lb1 "$x=none"; done
+    end_all_overrides
     for x in $(ask_for lb1 status '.nodes[] | select(.draining) | .name'); do
         lbctl lb1 undrain node "$x"
     done

@@ -82,7 +82,7 @@ drain_backend() { # BACKEND
     wait_for 10 "$1 to drain" backend_is "$1" drained
 }
 undrain_backend() { # BACKEND
-    override lb1 "+/$(host_of "$1")=none" >/dev/null
+    override lb1 "+/$(host_of "$1")=undrain" >/dev/null
     wait_for 10 "$1 to be in service" has lb1 backends "each_backend(.name == \"$(host_of "$1")\"; .state != \"drained\")"
 }
 restart_lbhost() { stop_program "$1" lbhost; return_lbhost "$1"; } # BACKEND

@@ -71,7 +71,7 @@ test_outages() {
     end_fault 1
 
     begin_fault "an operator disables all backends"
-    for x in $BACKEND_NAMES; do override lb4 "ipip/$x=disable" >/dev/null 2>&1; done
+    for x in $BACKEND_NAMES; do override lb4 "ipip/$x=disable" --allow-outage >/dev/null 2>&1; done
     expect_outage "POOL_WITHOUT_BACKENDS ipip"
     take_back_words
     end_fault 1

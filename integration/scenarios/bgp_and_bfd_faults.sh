@@ -77,7 +77,7 @@ disable_sessions spine1 lb2_v4
 expect_within 5 "it returns when the router loses the other one" is_sent_to lb1
 expect "and it serves" gets_page "$vip"
 expect_problem lb1 VIP_LAST_RESORT
-expect "--force ends that" lbctl lb1 drain node lb1 --force --timeout 60
+expect "--allow-outage ends that" lbctl lb1 drain node lb1 --allow-outage --timeout 60
 expect "the router has no route then" is_sent_to
 expect_json "that is an outage, though lb2 has its IPv6 session" lb1 status ".outage and has_problem(\"\"; \"$vip is announced by no\")"
 lbctl lb1 undrain node lb1 >/dev/null

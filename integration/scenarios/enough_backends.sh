@@ -37,8 +37,8 @@ expect_for 2 "a VIP with three usable backends of four is announced" all_out
 override lb1 ipip/be2=drain >/dev/null
 expect_within 10 "with two it is less preferred" says_why lb2 'too few usable backends'
 expect "but still announced everywhere" all_out
-override lb1 ipip/be1=none >/dev/null
-override lb1 ipip/be2=none >/dev/null
+override lb1 ipip/be1=undrain >/dev/null
+override lb1 ipip/be2=undrain >/dev/null
 has_enough() { ! says_why "$1" 'too few usable backends'; } # NODE
 expect_within 10 "with four it is preferred again" on_all_nodes has_enough
 

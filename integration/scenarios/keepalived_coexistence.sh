@@ -46,6 +46,8 @@ expect_within 20 "keepalived still fails over" is_served_by $VIP4 s2
 expect "which does not affect the spare address" is_served_by $SPARE "s1 s2"
 
 start_load load $VIP4:80
-for x in s1 s2; do expect "$x is reset" on $x lbctl reset; done
+expect "s1 is reset" on s1 lbctl reset
+expect_refusal "the last node is not" 1 'allow-outage' on s2 lbctl reset
+expect "unless the operator insists" on s2 lbctl reset --allow-outage
 expect_within 20 "the spare address is free again" is_silent $SPARE
 end_load load "keepalived's connections survive that, too"

@@ -43,7 +43,7 @@ override lb1 +/be1=drain >/dev/null
 a_round
 rehash
 a_round
-override lb1 +/be1=none >/dev/null
+override lb1 +/be1=undrain >/dev/null
 stop_load
 
 hinder be1 "tcp dport 8080 drop"

@@ -31,11 +31,14 @@ expect_within 30 "the pair is whole" is_whole
 
 lbctl s1 drain node s2 --timeout 20
 lbctl s1 weight web/s2 1
-expect "a weight does not end the drain of its node" overrides_are '["drain"]'
-lbctl s1 undrain backend web/s2
-expect_within 5 "an undrain does" has s2 backends 'all(.nodes[].backends[]; .state == "up")'
-expect_refusal "a node is not drained while its backend serves" 1 'it is a backend' lbctl s1 wait drained node s2 --timeout 1
+expect_refusal "an undrain of a drained node's backend names the right command" \
+    1 'lbctl undrain node s2' lbctl s1 undrain backend web/s2
+expect_refusal "the other node is not drained" 1 'allow-outage' lbctl s2 drain node s1
+switch_off s2
+boot s2
+expect_within 30 "a node's drain outlasts a reboot" has s1 status 'any(.nodes[]; .name == "s2" and .draining)'
 lbctl s1 undrain node s2
+expect_within 30 "the pair is whole after the undrain" is_whole
 
 lbctl s1 weight web/s2 1
 lbctl s2 leave --timeout 10
@@ -45,14 +48,15 @@ expect_within 30 "a weight outlasts the drain at a reboot" overrides_are '["weig
 
 switch_off s2
 expect_within 10 "s1 misses s2" has s1 status 'any(.nodes[]; .state == "dead")'
-expect "a command names the node that is off" grep 'not reached: s2' <(lbctl s1 undrain backend web/s2)
+expect "a command names the node that is off" grep 'not reached: s2' <(lbctl s1 weight web/s2 default)
 boot s2
 expect_within 30 "an override that has ended does not return with its node" overrides_are '[]'
 expect_within 30 "the pair is whole again" is_whole
 
 lbctl s1 apply "$(with_weight 90)"
 cp "$(with_weight 80)" $RUN/s1.yaml
-lbctl s1 reload
+expect_refusal "a reload does not split equal nodes" 1 'differs from that of' lbctl s1 reload
+lbctl s1 reload --here
 lbctl s2 rollback
 expect "a rollback leaves alone the node that the change had left alone" files_have 90 90
 
@@ -65,9 +69,9 @@ fill_disk
 expect_refusal "a node with a full disk promises no rollback" \
     1 "can't promise a rollback" lbctl s1 apply --confirm 5 "$(with_weight 70)"
 expect "nothing has changed" files_have 90 90
-expect_refusal "a decision that is on no disk fails" 1 'on no disk' lbctl s1 weight web/s2 5
+expect "a decision that is on no disk says so" grep 'on no disk' <(lbctl s1 weight web/s2 5 2>&1)
 rm /var/lib/holdfast/fill
-lbctl s1 undrain backend web/s2
+lbctl s1 weight web/s2 default
 lbctl s1 apply --confirm 5 "$(with_weight 70)"
 fill_disk
 expect_within 15 "a disk that fills during the trial does not stop its rollback" files_have 90 90

@@ -33,7 +33,9 @@ a_round
 # Meanwhile `lbctl status` does not report that the nodes' tables differ.
 is_news() { say_on lb2 +/be2=weight:10 && has lb1 nodes 'all(.nodes[].lbnode; .has_just_learned)'; }
 expect_within 10 "all nodes say that an override is new" is_news
-expect_within 2 "the newest word counts" all_have be2 up 10
+expect "a weight does not end the drain" all_have be2 drained 0
+say_on lb3 +/be2=undrain
+expect_within 2 "the weight counts after the undrain" all_have be2 up 10
 share=$(share_of be2)
 expect "with a tenth of its weight it gets few new connections: $share %" [ "$share" -le 6 ]
 
@@ -75,7 +77,7 @@ expect_within 5 "the last of a hundred weights counts" all_have be2 up 110
 changes=$(($(plans_of lb2) - before)) took=$(((${EPOCHREALTIME/./} - began) / 1000))
 expect "a hundred changes in $took ms are few changes of the tables: $changes" \
     [ "$changes" -le $((took / 250 + 2)) ]
-say_on lb1 +/be2=none
+say_on lb1 +/be2=weight:default
 expect_within 2 "all nodes forget a weight that is taken back" all_have be2 up 100
 stop_load
 

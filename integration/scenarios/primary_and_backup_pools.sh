@@ -111,7 +111,7 @@ expect_within 10 "all nodes use the weight that a backend reports" weighs be2 6
 expect_within 10 "one that reports nonsense gets the average" weighs be3 4
 override lb1 ipip/be1=weight:50 >/dev/null
 expect_json "an override wins" lb1 backends 'each_backend(.name == "be1" and .pool == "ipip"; .weight == 50)'
-override lb1 ipip/be1=none >/dev/null
+override lb1 ipip/be1=weight:default >/dev/null
 answer_checks be3 503 1000
 expect_within 10 "no weight outweighs a failed check" weighs be3 0
 answer_checks be1 200 0

@@ -146,5 +146,5 @@ rehash
 end_downloads
 expect "all of $downloads downloads end well, though their clients move: $whole" \
     [ "$whole" = $downloads ]
-override lb1 quic/be1=none >/dev/null
+override lb1 quic/be1=undrain >/dev/null
 return_node lb2

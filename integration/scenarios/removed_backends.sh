@@ -53,7 +53,7 @@ restart_lbnode lb2 KILL
 expect_within 10 "a node that restarts learns of it" is_removed be3
 expect "it can be disabled by its address" lbctl lb2 disable "${TUNNEL_END[be3]}"
 expect_within 5 "then its flows move" flows_avoid be3
-expect "that can be taken back" lbctl lb1 undrain backend "${TUNNEL_END[be3]}"
+expect "that can be taken back" lbctl lb1 enable "${TUNNEL_END[be3]}"
 before=$(answers)
 in_ns be4 nft 'add table inet check; add chain inet check input { type filter hook input priority 0; };
     add rule inet check input tcp dport 80 reject with tcp reset'
@@ -75,7 +75,7 @@ expect "it can be undrained there, too" lbctl lb1 undrain backend ipip/be4
 
 echo "${TUNNEL_END[be1]}" >"$RUN/lb1/members"
 expect_within 5 "a backend without a name is called by its address" shows "${TUNNEL_END[be1]} +${TUNNEL_END[be1]}"
-expect "that name can be drained" lbctl lb1 drain backend "${TUNNEL_END[be1]}"
+expect "that name can be drained" lbctl lb1 drain backend "${TUNNEL_END[be1]}" --allow-outage
 expect_json "the same server in another pool is not" lb1 overrides "map(.target) == [\"+/${TUNNEL_END[be1]}\"]"
 lbctl lb1 undrain backend "${TUNNEL_END[be1]}" >/dev/null
 list_on lb1 be1 be2

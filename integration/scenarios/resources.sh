@@ -48,7 +48,7 @@ fill_disk() { # lbnode may have a file there already, or be replacing one
     [ "$(stat -f -c %a $state)" = 0 ]
 }
 wait_for 5 "the disk to be full" fill_disk
-expect_refusal "a drain that is on no disk says so" 1 'on no disk' lbctl lb1 drain backend be1
+expect "a drain that is on no disk says so" grep 'on no disk' <(lbctl lb1 drain backend be1 2>&1)
 expect_within 5 "it is in force all the same" backend_is be1 drained
 full="can't keep its state on disk: No space left"
 expect_problem "" "$full"

@@ -30,7 +30,7 @@ expect "a healthy server is back long before its next regular check" \
     changes wait fine backend be2 --timeout "$(strict_or_gate 1 4)"
 expect_json "the colleague's weight is still in force" lb1 backends 'each_backend(.name == "be2"; .weight == 7)'
 changes drain backend be2 --by deploy
-expect "a plain drain names the weight that it replaces" printed 'replaces: weight 7 by oncall: slow disk'
+changes weight be2 default
 
 changes drain backend be2 --hold deploy
 sed 's/name: be2\b/name: web2/' "$RUN/lb1/holdfast.yaml" >"$SCRATCH/renamed.yaml"
@@ -40,8 +40,8 @@ for x in $NODE_NAMES; do edit_config "$x" 's/name: be2\b/name: web2/'; done
 restart_lbnode lb1
 expect_json "a restart with an edited file moves the drain" lb1 overrides 'map(.target) == ["+/web2", "+/web2"]'
 changes reload
-expect_refusal "the former name does not end a hold" 1 'an edit has renamed it' lbctl lb1 undrain backend be2 --hold deploy
-expect "the new name does" changes undrain backend web2 --hold deploy
+expect_refusal "a hold has one owner" 1 'has the hold deploy' lbctl lb1 drain backend web2 --hold deploy --by bob
+expect "a hold is ended by the server's former name" changes undrain backend be2 --hold deploy
 expect "the server is undrained by its new name" changes undrain backend web2
 restore_config
 expect_json "the drain does not come back with the old name" lb1 overrides 'length == 0'
@@ -63,15 +63,19 @@ expect "a script undrains that name all the same" changes undrain backend gue/be
 restore_config
 expect_json "which has ended the drain" lb1 overrides 'length == 0'
 
-for b in be1 be3 be4 be2; do changes drain backend gue/$b --hold all; done
-expect "the drain of the last backend warns, however fast it follows" printed 'be2 was the last usable backend of pool gue'
+drains=() nodes=($NODE_NAMES)
+for i in 1 2 3 4; do
+    lbctl "${nodes[i % NODES]}" drain backend gue/be$i --hold all >/dev/null 2>&1 &
+    drains+=($!)
+done
+wait "${drains[@]}" || true
+expect_json "of drains on several nodes at once, the last is refused" lb1 overrides 'length == 3'
 for b in be1 be2 be3 be4; do changes undrain backend gue/$b --hold all; done
 
 expect "a node is held" changes drain node lb2 --hold repair
 restart_lbnode lb2
 expect_within 10 "the node stays drained after a restart" is_drained lb2
-changes undrain node lb2
-expect "a plain undrain names the hold that stays" printed 'lbctl undrain node lb2 --hold repair'
+expect_refusal "a plain undrain names the hold that stays" 1 'lbctl undrain node lb2 --hold repair' lbctl lb1 undrain node lb2
 expect "the hold ends by its name" changes undrain node lb2 --hold repair
 expect_fine
 end_load

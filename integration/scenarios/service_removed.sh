@@ -64,5 +64,5 @@ expect_within 20 "that shortens its drain" has_no_way spine1 "$vip"
 restore_config
 wait_for 20 "the VIP to be announced" all_announced
 
-for x in $BACKEND_NAMES; do override lb1 "gue/$x=drain" >/dev/null; done
+for x in $BACKEND_NAMES; do override lb1 "gue/$x=drain" --allow-outage >/dev/null; done
 expect_within 5 "clients are refused where all backends are drained" refuses "$vip"

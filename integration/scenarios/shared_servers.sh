@@ -43,7 +43,7 @@ before=$(udp_flows)
 override lb1 dns/be1=disable >/dev/null
 expect_within 15 "a backend that is disabled in a pool loses its flows there" \
     have_left be1 "$before"
-override lb1 dns/be1=none >/dev/null
+override lb1 dns/be1=enable >/dev/null
 wait_for 10 "be1 to serve again" backend_is be1 up
 before=$(udp_flows)
 with_dns_pool '/name: be2,/d'

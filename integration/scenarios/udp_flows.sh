@@ -20,13 +20,13 @@ set_be1() { # WORD STATE
 port=$((20000 + RANDOM % 300 * 60)) # a lab remembers the flows of the last run
 for vip in "${VIPS[@]}"; do
     set_be1 drain drained
-    set_be1 none up
+    set_be1 undrain up
     before=$(udp_flows "$vip" $port)
     grep -qw be1 <<<"$before" || fail "be1 has flows: $before"
     set_be1 drain drained
     expect "flows to $vip that are younger than the last change keep their backends" \
         go_as_before "$vip" $port
-    set_be1 none up
+    set_be1 undrain up
 done
 
 vip=${VIPS_IPIP[0]}

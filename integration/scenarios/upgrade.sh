@@ -19,7 +19,7 @@ is_fine_while() { # COMMAND...: whenever somebody looks
     done
     wait $!
 }
-keeps_weight() { has "$1" backends 'each_backend(.pool == "gue" and .name == "be2"; .weight == 50)'; } # NODE
+keeps_drain() { has "$1" backends 'each_backend(.pool == "gue" and .name == "be2"; .state == "drained")'; } # NODE
 restart_lbhosts() { local x; for x in $BACKEND_NAMES; do stop_program "$x" lbhost; return_lbhost "$x"; done; }
 
 downgrade_node() { # NODE
@@ -93,9 +93,9 @@ wait_for 20 "all nodes to have the same pools again" has_no_problem
 expect "all is well while nodes are upgraded, before the backends" is_fine_while event_rolling_restart
 restart_lbhosts
 wait_for_pins_to_go
-at_exit "override lb1 gue/be2=none >/dev/null"
-override lb1 gue/be2=weight:50 >/dev/null
-wait_for 10 "the new weight" keeps_weight lb1
+at_exit "override lb1 gue/be2=undrain >/dev/null"
+override lb1 gue/be2=drain >/dev/null
+wait_for 10 "the drain" keeps_drain lb1
 downgrade_backends
 for x in $NODE_NAMES; do
     restore_pools
@@ -108,7 +108,7 @@ wait "$SILENT"
 restore_pools
 event_rolling_restart
 restart_lbhosts
-expect_within 10 "a weight outlives the return to the last release, and the upgrade" keeps_weight lb1
+expect_within 10 "a drain outlives the return to the last release, and the upgrade" keeps_drain lb1
 expect_within 20 "nothing is wrong after the upgrade" both_are_fine
 
 [ "$NODES" -gt 1 ] || { stop_load; exit; }

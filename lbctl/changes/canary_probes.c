@@ -1,83 +1,44 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/changes/canary_probes.h"
 
-#include <netinet/in.h>
-#include <sodium.h>
 #include <string.h>
 #include <sys/param.h>
-#include <unistd.h>
 
-#include "lbctl/client/gather.h"
+#include "lbctl/changes/probes.h"
 #include "lbctl/memory.h"
-#include "lbctl/message.h"
 #include "lib/base/time.h"
 
 #define ROUND_MS	  700 /* a round of probes starts no further service after this time */
 #define ANSWER_TIMEOUT_MS 500 /* can be short, since the next round repeats a lost SYN */
-#define POLL_MS		  20
-#define DEFAULT_PORT	  443
 
-/* Sends one probe request, which covers a page of the service's backends, to the node's lbnode.
- * Sets *next to the index of the first backend of the next page, or to 0 after the last page. */
-static struct hf_probe_result query_probe(const char *instance, const struct hf_node *n,
-					  const Holdfast__ProbeAsk *request, uint32_t *next)
+static struct hf_probe_result summarize(const Holdfast__Probed *probed)
 {
-	static struct hf_daemon_query q;
 	struct hf_probe_result result = { .outcome = HF_OUTCOME_NOT_SENT };
-	const Holdfast__Probed *probed;
 
-	hf_query_set_node(n, &q);
-	hf_query_set_lbnode_request(&q, "probe", &request->base);
-	hf_query_run(instance, &q, 1, HF_CHANGE_TIMEOUT_MS);
-	probed = hf_answer_body(&q, "probed");
-	if (probed && !probed->error[0])
-		hf_evidence_update_result(&result, probed);
-	*next = probed && probed->next > request->from ? probed->next : 0;
-	hf_query_free_answers(&q, 1);
+	hf_evidence_update_result(&result, probed);
 	return result;
 }
 
-/* Probes one page of backends, starting at request->from. Advances that to the next page, or to
- * 0. */
-static struct hf_probe_result probe_page(const char *instance, const struct hf_node *n,
-					 Holdfast__ProbeAsk *request)
+static bool is_decided(const Holdfast__Probed *probed)
 {
-	struct hf_probe_result result;
-	uint32_t next;
+	const enum hf_probe_outcome outcome = summarize(probed).outcome;
 
-	request->session = randombytes_random() | 1;
-	request->begin = true;
-	result = query_probe(instance, n, request, &next);
-	request->begin = false;
-	for (const int64_t deadline = hf_now().ms + ANSWER_TIMEOUT_MS;
-	     (result.outcome == HF_OUTCOME_SILENT || result.outcome == HF_OUTCOME_REFUSED) &&
-	     hf_now().ms < deadline;) {
-		usleep(POLL_MS * 1000);
-		result = query_probe(instance, n, request, &next);
-	}
-	request->from = next;
-	return result;
+	return outcome != HF_OUTCOME_SILENT && outcome != HF_OUTCOME_REFUSED;
 }
 
-static struct hf_probe_result probe_service(const char *instance, const struct hf_node *n,
-					    const Holdfast__ServiceState *s)
+struct hf_probe_result hf_probe_service(const char *instance, const struct hf_node *n,
+					const Holdfast__ServiceState *s)
 {
-	Holdfast__ProbeAsk request = HOLDFAST__PROBE_ASK__INIT;
+	struct hf_probe_run run = { instance, n, s, ANSWER_TIMEOUT_MS, .is_decided = is_decided };
 	struct hf_probe_result best = { .outcome = HF_OUTCOME_NOT_SENT };
-	struct hf_prefix vips;
 
-	if ((strcmp(s->protocol, "tcp") != 0 && strcmp(s->protocol, "all") != 0) ||
-	    hf_prefix_parse(s->address, &vips) < 0)
-		return best;
-	request.vip = hf_bytes_of_address(&vips.address);
-	request.port = s->port ?: DEFAULT_PORT;
-	request.protocol = IPPROTO_TCP;
 	do {
-		const struct hf_probe_result page = probe_page(instance, n, &request);
+		const struct hf_probe_result page = summarize(hf_probe_next_page(&run));
 
 		best.outcome = MAX(best.outcome, page.outcome);
 		best.is_unconfirmed |= page.is_unconfirmed;
-	} while (request.from && best.outcome != HF_OUTCOME_ANSWERED);
+	} while (run.from && best.outcome != HF_OUTCOME_ANSWERED);
+	hf_query_free_answers(&run.query, 1);
 	return best;
 }
 
@@ -99,7 +60,7 @@ static bool probe_control(const char *instance, const struct hf_node *before,
 		    is_same_family(s, silent) && (!control || strcmp(s->pool, silent->pool) == 0) &&
 		    !hf_evidence_needs_probe(before, n, s))
 			control = s;
-	return control && probe_service(instance, n, control).outcome >= HF_OUTCOME_REFUSED;
+	return control && hf_probe_service(instance, n, control).outcome >= HF_OUTCOME_REFUSED;
 }
 
 /* Sends a control probe (of an unchanged service) from the canary `now`, and if that fails, from
@@ -121,7 +82,8 @@ char *hf_probe_find_failure(const char *instance, const struct hf_node *n,
 			    const Holdfast__ServiceState *s)
 {
 	/* One probe is too short for a confirmation, so its failure counts without one. */
-	const struct hf_probe_result result = { .outcome = probe_service(instance, n, s).outcome };
+	const struct hf_probe_result result = { .outcome =
+							hf_probe_service(instance, n, s).outcome };
 	struct hf_evidence_report report = { .fault = NULL };
 
 	hf_evidence_add_probe(&report, s, result,
@@ -143,7 +105,7 @@ static void probe_round(struct hf_canary_probes *p, const char *instance,
 
 		if (so_far->outcome == HF_OUTCOME_ANSWERED || !s->total)
 			continue;
-		result = probe_service(instance, now, s);
+		result = hf_probe_service(instance, now, s);
 		so_far->outcome = MAX(so_far->outcome, result.outcome);
 		/* Backends need a moment to confirm a failure, so the last probe decides. */
 		if (result.outcome != HF_OUTCOME_NOT_SENT)

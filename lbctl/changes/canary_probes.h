@@ -26,6 +26,10 @@ void hf_canary_probe(struct hf_canary_probes *probes, const char *instance,
 		     const struct hf_node *before, const struct hf_node *now,
 		     struct hf_evidence_report *report);
 
+/* Probes the service's backends until one answers, for at most half a second a page. */
+struct hf_probe_result hf_probe_service(const char *instance, const struct hf_node *node,
+					const Holdfast__ServiceState *service);
+
 /* Makes a node probe one of its services now. Returns a message, which the caller frees, if no
  * backend accepts the probe; otherwise NULL. The node must have reported its backends. */
 char *hf_probe_find_failure(const char *instance, const struct hf_node *node,

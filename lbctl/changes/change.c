@@ -200,6 +200,19 @@ int hf_change_run(const struct hf_context *c, unsigned int parts,
 	return all->count && change(c, all) ? HF_EXIT_OK : HF_EXIT_FAILED;
 }
 
+sigset_t hf_change_block_signals(void)
+{
+	sigset_t blocked, old_mask;
+
+	sigemptyset(&blocked);
+	sigaddset(&blocked, SIGHUP);
+	sigaddset(&blocked, SIGINT);
+	sigaddset(&blocked, SIGPIPE);
+	sigaddset(&blocked, SIGTERM);
+	sigprocmask(SIG_BLOCK, &blocked, &old_mask);
+	return old_mask;
+}
+
 uint64_t hf_change_find_latest(const struct hf_cluster *all)
 {
 	uint64_t latest = 0;

@@ -3,6 +3,8 @@
 #ifndef HF_LBCTL_CHANGE_H
 #define HF_LBCTL_CHANGE_H
 
+#include <signal.h>
+
 #include "lbctl/command.h"
 #include "lbctl/client/gather.h"
 #include "lib/cluster/change_id.h"
@@ -66,6 +68,9 @@ uint64_t hf_change_find_latest(const struct hf_cluster *all);
 uint64_t hf_change_id_after(uint64_t latest);
 uint64_t hf_change_make_id(const struct hf_context *context, const struct hf_cluster *all);
 
+/* Keeps signals from ending lbctl before it can undo a change. Returns the previous mask. */
+sigset_t hf_change_block_signals(void);
+
 /* Prints the warnings in the answer of one of the node's daemons. `answer` may be NULL. */
 void hf_change_print_warnings(const struct hf_node *node, const Holdfast__Done *answer);
 
@@ -94,17 +99,11 @@ int hf_drain_node(const struct hf_context *context, const char *name, bool drain
  * packets, and that does fail the drain. */
 void hf_warn_of_other_route(const struct hf_context *context, const char *node);
 
-/* The functions below set or end an override (an operator's drain or disable). They print the
- * result, and return the exit status. If context->hold is set, they act on that hold (a named
- * drain). `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. `action` is "drain" or
- * "disable". */
-int hf_override_set(const struct hf_context *context, const char *name, const char *action);
-/* Ends an override of a backend. Without --hold, fails if there is no such override, because a
- * misspelt name must not look like success. */
-int hf_override_end(const struct hf_context *context, const char *name);
-/* hf_hold_set() sets a hold (a named drain), and hf_override_end_target() ends an override or hold.
- * `target` is a backend or a node, written as in OverrideSet of control.proto. */
-int hf_hold_set(const struct hf_context *context, const char *target);
-int hf_override_end_target(const struct hf_context *context, const char *target);
+/* Like hf_drain_node(). `name` is "POOL/BACKEND", or "BACKEND" for all pools that have it. */
+int hf_drain_backend(const struct hf_context *context, const char *name, bool drain);
+
+/* Drains the local node until it can be stopped for good. Returns false, and prints why, if clients
+ * would lose a service or their connections. */
+bool hf_drain_before_reset(const struct hf_context *context);
 
 #endif

@@ -206,7 +206,7 @@ static int set_drained(const struct hf_context *c, bool drain)
 	if (strcmp(kind, "node") == 0)
 		return hf_drain_node(c, name, drain);
 	if (strcmp(kind, "backend") == 0)
-		return drain ? hf_override_set(c, name, "drain") : hf_override_end(c, name);
+		return hf_drain_backend(c, name, drain);
 	if (strcmp(kind, "service") == 0)
 		return drain_vip(c, name, drain);
 	hf_error("can't drain a \"%s\"; use node, backend or service", kind);

@@ -6,7 +6,7 @@
 #include <time.h>
 #include <unistd.h>
 
-#include "lbctl/changes/change.h"
+#include "lbctl/changes/guard_evidence.h"
 #include "lbctl/changes/override_effects.h"
 #include "lbctl/client/drain_state.h"
 #include "lbctl/client/exported_vips.h"
@@ -26,26 +26,12 @@
 #define MIN_WITHDRAWAL_WAIT_S 60
 /* Time after a node has withdrawn its VIPs for routers to converge, and for a round of probes. */
 #define TAKEOVER_MS 2000
+/* How long `reset --allow-outage` waits for connections. */
+#define RESET_LEAVE_S 10
 
-#define HOLD_TARGET(node) HF_FORMAT(HF_HOLD_NODE "%s", node)
+#define NODE_TARGET(node) HF_FORMAT(HF_HOLD_NODE "%s", node)
 /* The command's --hold option, or "", to repeat in a command that a message suggests. */
 #define HOLD_OPTION(c) ((c)->hold ? HF_FORMAT(" --hold %s", (c)->hold) : "")
-
-#define ENDS_AT_RESTART "; a restart of its lbnode ends this drain, unlike one with --hold"
-
-static void set_drain_request(const struct hf_context *c, struct hf_daemon_query *q, bool drain)
-{
-	Holdfast__Drain drained = HOLDFAST__DRAIN__INIT;
-	Holdfast__Undrain undrained = HOLDFAST__UNDRAIN__INIT;
-
-	drained.author = undrained.author = (char *)c->by;
-	drained.reason = undrained.reason = (char *)c->reason;
-	drained.is_forced = c->force;
-	if (drain)
-		hf_query_set_lbnode_request(q, "drain", &drained.base);
-	else
-		hf_query_set_lbnode_request(q, "undrain", &undrained.base);
-}
 
 /* Sends the request to the node's lbnode. On failure, prints the error and returns false. */
 static bool send_to_lbnode(const struct hf_context *c, struct hf_daemon_query *q)
@@ -57,25 +43,17 @@ static bool send_to_lbnode(const struct hf_context *c, struct hf_daemon_query *q
 	return !error;
 }
 
-/* Starts or ends the drain, and leaves the node's state in `q`. On failure, prints the error and
- * returns false. */
-static bool set_drain(const struct hf_context *c, struct hf_daemon_query *q, bool drain)
+static enum hf_decision decide_drain(const struct hf_context *c, const struct hf_cluster *cluster,
+				     const char *name, struct hf_override_command command)
 {
-	const char *target = HOLD_TARGET(q->node->name);
-
-	if (!c->hold)
-		set_drain_request(c, q, drain);
-	else if ((drain ? hf_hold_set(c, target) : hf_override_end_target(c, target)) == HF_EXIT_OK)
-		hf_query_set_drain_state_request(q);
-	else
-		return false;
-	return send_to_lbnode(c, q);
+	command.action = "drain";
+	return hf_decide_override(c, cluster, NODE_TARGET(name), &command);
 }
 
 /* Prints how the drain has ended, or why it is useless to wait any longer. Returns whether the node
- * can be stopped. `suffix` is appended to the messages for success and for a timeout. */
+ * can be stopped. */
 static bool report_drain_result(const struct hf_context *c, const char *name,
-				const Holdfast__NodeState *state, const char *suffix)
+				const Holdfast__NodeState *state)
 {
 	if (!state) {
 		hf_change_report(c, false, name,
@@ -85,17 +63,15 @@ static bool report_drain_result(const struct hf_context *c, const char *name,
 	} else if (hf_drain_pending_step(state)) {
 		hf_change_report(c, false, name,
 				 "not done after %u s: %s; it stays drained until `lbctl undrain "
-				 "node %s%s`%s",
-				 c->timeout_s, hf_drain_pending_step(state), name, HOLD_OPTION(c),
-				 suffix);
+				 "node %s%s`",
+				 c->timeout_s, hf_drain_pending_step(state), name, HOLD_OPTION(c));
 	} else if (hf_drain_risk(state)) {
 		hf_change_report(c, false, name, "drained, but %s", hf_drain_risk(state));
 	} else {
 		hf_change_report(
 			c, true, name,
 			"drained: you can stop lbnode and syncd there, and then run `lbnode "
-			"--detach`%s",
-			suffix);
+			"--detach`");
 		return true;
 	}
 	return false;
@@ -105,7 +81,7 @@ static bool report_drain_result(const struct hf_context *c, const char *name,
  * whether the node can be stopped. `q` has the answer to the drain request, and is reused for the
  * polls. */
 static bool wait_until_drained(const struct hf_context *c, const char *name,
-			       struct hf_daemon_query *q, const char *suffix)
+			       struct hf_daemon_query *q)
 {
 	const time_t deadline = time(NULL) + c->timeout_s;
 
@@ -115,7 +91,7 @@ static bool wait_until_drained(const struct hf_context *c, const char *name,
 			state && state->draining ? hf_drain_pending_step(state) : NULL;
 
 		if (!pending || time(NULL) >= deadline)
-			return report_drain_result(c, name, state, suffix);
+			return report_drain_result(c, name, state);
 		if (pending != last && !c->json)
 			printf("%s: %s\n", name, pending);
 		fflush(stdout);
@@ -149,38 +125,31 @@ static void report_last_node(const struct hf_context *c, const struct hf_node *n
 	hf_change_report(
 		c, false, node->name,
 		"not drained: routers reach %s by no other node, so its clients would lose "
-		"it; `lbctl status` says why, and --force drains the node anyway",
+		"it; see `lbctl status`, or add --allow-outage",
 		vip);
 }
 
-/* Returns false, and prints why, if the drain would take a VIP off all nodes. */
-static bool may_drain(const struct hf_context *c, const struct hf_cluster *cluster,
-		      const struct hf_node *node)
+static bool can_other_node_hold(const struct hf_cluster *cluster, const struct hf_node *node,
+				const char *vip)
 {
-	const Holdfast__VipState *last = hf_find_vip_without_backup(cluster, node, NULL, NULL);
+	HF_EACH_NODE (n, cluster) {
+		const Holdfast__NextHop *hop = hf_hop_on_node(n, vip);
 
-	if (!last)
-		return true;
-	if (cluster->members_error[0]) {
-		hf_warning("can't tell whether another node announces the VIPs: syncd: %s",
-			   cluster->members_error);
-		return true;
+		if (n != node && hf_node_serves(n) && hop && hop->mac[0])
+			return true;
 	}
-	report_last_node(c, node, last->address);
 	return false;
 }
 
-/* Returns the previous signal mask. */
-static sigset_t block_signals(void)
+/* Returns a VIP that the node announces by BGP or ARP, and that no other one can take; or NULL. */
+static const char *find_uncovered_vip(const struct hf_cluster *cluster, const struct hf_node *node)
 {
-	sigset_t blocked, old_mask;
+	const Holdfast__VipState *last = hf_find_vip_without_backup(cluster, node, NULL, NULL);
 
-	sigemptyset(&blocked);
-	sigaddset(&blocked, SIGHUP);
-	sigaddset(&blocked, SIGINT);
-	sigaddset(&blocked, SIGTERM);
-	sigprocmask(SIG_BLOCK, &blocked, &old_mask);
-	return old_mask;
+	HF_EACH (vip, node->lbnode, arp_vips)
+		if (vip->held && !can_other_node_hold(cluster, node, vip->address))
+			return vip->address;
+	return last ? last->address : NULL;
 }
 
 static bool is_interrupted(void)
@@ -226,10 +195,11 @@ static const char *watch_takeover(const struct hf_context *c, const struct hf_cl
 
 /* Ends the node's drain, and waits until it announces VIPs again. Without the wait, an immediate
  * second drain would see no VIP to lose, and would skip its safety checks. */
-static bool undo_drain(const struct hf_context *c, const char *name, struct hf_daemon_query *q)
+static bool undo_drain(const struct hf_context *c, const struct hf_cluster *cluster,
+		       const char *name)
 {
-	hf_query_free_answers(q, 1);
-	if (!set_drain(c, q, false))
+	if (!decide_drain(c, cluster, name,
+			  (struct hf_override_command){ .is_end = true, .is_quiet = true }))
 		return false;
 	for (int waited = 0; waited < HF_CHANGE_TIMEOUT_MS; waited += POLL_MS) {
 		HF_SCOPED_CLUSTER *now = hf_gather(c->instance, HF_PART_BGP, name);
@@ -244,16 +214,16 @@ static bool undo_drain(const struct hf_context *c, const char *name, struct hf_d
 /* Watches whether other nodes take over the VIPs of a node whose drain has just begun. If a VIP is
  * lost, undoes the drain, prints an error and returns false. */
 static bool run_test_withdrawal(const struct hf_context *c, const struct hf_cluster *before,
-				const struct hf_node *node, struct hf_daemon_query *q)
+				const struct hf_node *node)
 {
 	/* A signal must not kill lbctl before it can undo the drain. */
-	const sigset_t old_mask = block_signals();
+	const sigset_t old_mask = hf_change_block_signals();
 	const char *lost;
 	bool is_undone;
 
 	hf_notice("the other nodes get no packets; the drain is undone unless they take over");
 	lost = watch_takeover(c, before, node);
-	is_undone = lost && undo_drain(c, node->name, q);
+	is_undone = lost && undo_drain(c, before, node->name);
 	sigprocmask(SIG_SETMASK, &old_mask, NULL);
 	if (is_undone)
 		report_last_node(c, node, lost);
@@ -263,69 +233,64 @@ static bool run_test_withdrawal(const struct hf_context *c, const struct hf_clus
 static bool drain_node(const struct hf_context *c, const struct hf_cluster *cluster,
 		       const struct hf_node *node, struct hf_daemon_query *q)
 {
-	const bool is_guarded = !c->force && node->lbbgp && !node->lbbgp->draining;
-	const bool needs_test =
-		is_guarded && !cluster->members_error[0] && needs_test_withdrawal(cluster, node);
-	const char *suffix = c->hold ? "" : ENDS_AT_RESTART;
+	const bool is_guarded = !c->allows_outage && !node->lbnode->draining;
+	const char *uncovered = is_guarded ? find_uncovered_vip(cluster, node) : NULL;
+	const bool needs_test = is_guarded && node->lbbgp && needs_test_withdrawal(cluster, node);
 	bool is_drained;
 
-	if (is_guarded && !may_drain(c, cluster, node))
+	if (uncovered) {
+		report_last_node(c, node, uncovered);
 		return false;
-	if (!set_drain(c, q, true) || (needs_test && !run_test_withdrawal(c, cluster, node, q)))
+	}
+	hf_query_set_drain_state_request(q);
+	if (!decide_drain(c, cluster, node->name,
+			  (struct hf_override_command){ .is_quiet = true }) ||
+	    !send_to_lbnode(c, q) || (needs_test && !run_test_withdrawal(c, cluster, node)))
 		return false;
 	if (!c->timeout_s) {
 		hf_change_report(c, true, node->name,
-				 "draining; `lbctl drain node %s%s` waits until it is done%s",
-				 node->name, HOLD_OPTION(c), suffix);
+				 "draining; `lbctl drain node %s%s` waits until it is done",
+				 node->name, HOLD_OPTION(c));
 		return true;
 	}
-	is_drained = wait_until_drained(c, node->name, q, suffix);
+	is_drained = wait_until_drained(c, node->name, q);
 	if (node->lbbgp)
 		hf_warn_of_other_route(c, node->name);
 	return is_drained;
 }
 
-/* Prints the holds (named drains) that keep the node drained. Returns their number. */
-static uint32_t print_holds(const struct hf_context *c, const struct hf_node *node)
+/* Without --hold, this also ends the drain of `lbctl leave`. */
+static bool undrain_node(const struct hf_context *c, const struct hf_cluster *cluster,
+			 const char *name, struct hf_daemon_query *q)
 {
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_OVERRIDES, node->name);
-
-	return cluster->count ? hf_print_remaining_overrides(c, cluster->nodes[0].overrides,
-							     HOLD_TARGET(node->name))
-			      : 0;
-}
-
-static bool undrain_node(const struct hf_context *c, const struct hf_node *node,
-			 struct hf_daemon_query *q)
-{
+	const struct hf_override_command end = { .is_end = true, .is_quiet = q->node };
+	const enum hf_decision decision = decide_drain(c, cluster, name, end);
+	Holdfast__Undrain body = HOLDFAST__UNDRAIN__INIT;
 	const Holdfast__NodeState *state;
 
-	if (!set_drain(c, q, false))
+	body.author = (char *)c->by;
+	body.reason = (char *)c->reason;
+	if (c->hold)
+		hf_query_set_drain_state_request(q);
+	else
+		hf_query_set_lbnode_request(q, "undrain", &body.base);
+	if (!decision || (q->node && !send_to_lbnode(c, q)))
 		return false;
 	state = hf_answer_body(q, "state");
-	if (c->hold && state && state->draining)
-		hf_change_report(c, true, node->name,
-				 "it stays drained; `lbctl status` says by whom");
-	else if (c->hold || !print_holds(c, node))
-		hf_change_report(c, true, node->name, "back in service");
-	return true;
-}
-
-/* Sets or ends a hold (a named drain) on a node that can't be queried. That works because all nodes
- * store the hold, not only the drained one. */
-static int hold_absent_node(const struct hf_context *c, const char *name, bool drain)
-{
-	return drain ? hf_hold_set(c, HOLD_TARGET(name))
-		     : hf_override_end_target(c, HOLD_TARGET(name));
+	if (state)
+		hf_change_report(c, true, name,
+				 state->draining ? "it stays drained" : "back in service");
+	return hf_report_what_stays(c, hf_find_decider(cluster), NODE_TARGET(name), "drain",
+				    decision);
 }
 
 /* Whether the cluster remembers a node of this name: as a former member that syncd no longer lists,
- * or as the target of a hold (a named drain). */
+ * or as the target of a drain. */
 static bool is_remembered(const struct hf_cluster *cluster, const char *name)
 {
 	HF_EACH_NODE (n, cluster) {
 		HF_EACH (o, n->overrides, overrides)
-			if (strcmp(o->target, HOLD_TARGET(name)) == 0)
+			if (strcmp(o->target, NODE_TARGET(name)) == 0)
 				return true;
 		HF_EACH (peer, hf_node_changes(n), missed)
 			if (strcmp(peer->name, name) == 0)
@@ -334,29 +299,76 @@ static bool is_remembered(const struct hf_cluster *cluster, const char *name)
 	return false;
 }
 
-int hf_drain_node(const struct hf_context *c, const char *name, bool drain)
+/* A node that is off can be drained, too. One that runs without answering can't, since it may be
+ * the last that forwards. */
+static bool change_node(const struct hf_context *c, const struct hf_cluster *cluster,
+			const char *name, bool drain)
 {
-	static struct hf_daemon_query q;
-	const unsigned int parts =
-		(drain ? HF_PROBLEMS_PARTS : 0) | (c->hold ? HF_PART_FACTS | HF_PART_OVERRIDES : 0);
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, parts, NULL);
 	const struct hf_node *node = hf_cluster_node(cluster, name);
-	bool is_done;
+	struct hf_daemon_query q = { .node = NULL };
+	bool is_done = false;
 
-	if (c->hold && (node ? !hf_node_can_query(node) || (!drain && !node->lbnode)
-			     : is_remembered(cluster, name)))
-		return hold_absent_node(c, name, drain);
-	if (!node) {
-		hf_change_report(c, false, name,
-				 "there is no such node%s%s; `lbctl nodes` lists them",
-				 cluster->members_error[0] ? ", as far as is known: syncd: " : "",
-				 cluster->members_error);
-		return HF_EXIT_FAILED;
-	}
-	hf_query_set_node(node, &q);
-	is_done = drain ? drain_node(c, cluster, node, &q) : undrain_node(c, node, &q);
+	if (node && node->lbnode)
+		hf_query_set_node(node, &q);
+	if (!drain)
+		is_done = undrain_node(c, cluster, name, &q);
+	else if (node && node->lbnode)
+		is_done = drain_node(c, cluster, node, &q);
+	else if (node && hf_node_can_query(node))
+		hf_change_report(c, false, name, "lbnode: %s",
+				 node->error[HOLDFAST__PROGRAM__PROGRAM_LBNODE]);
+	else
+		is_done = decide_drain(c, cluster, name, (struct hf_override_command){ NULL });
 	hf_query_free_answers(&q, 1);
-	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
+	return is_done;
+}
+
+int hf_drain_node(const struct hf_context *context, const char *name, bool drain)
+{
+	const unsigned int parts =
+		(drain ? HF_PROBLEMS_PARTS : 0) | HF_PART_FACTS | HF_PART_OVERRIDES;
+	HF_SCOPED_CLUSTER *cluster = hf_gather(context->instance, parts, NULL);
+	struct hf_context c = *context;
+
+	c.allows_outage |= c.force;
+	if (hf_cluster_node(cluster, name) || is_remembered(cluster, name))
+		return change_node(&c, cluster, name, drain) ? HF_EXIT_OK : HF_EXIT_FAILED;
+	hf_change_report(&c, false, name, "there is no such node%s%s; `lbctl nodes` lists them",
+			 cluster->members_error[0] ? ", as far as is known: syncd: " : "",
+			 cluster->members_error);
+	return HF_EXIT_FAILED;
+}
+
+static bool has_other_serving(const struct hf_cluster *cluster)
+{
+	HF_EACH_NODE (n, cluster)
+		if (!n->local && hf_node_serves(n))
+			return true;
+	return false;
+}
+
+/* The drain has a name, so that it can end without touching an operator's. */
+bool hf_drain_before_reset(const struct hf_context *context)
+{
+	HF_SCOPED_CLUSTER *cluster =
+		hf_gather(context->instance, HF_PROBLEMS_PARTS | HF_PART_FACTS, NULL);
+	const struct hf_node *node = hf_cluster_local(cluster);
+	struct hf_context c = *context;
+
+	c.hold = c.reason = "reset";
+	c.by = "lbctl";
+	if (!node || !node->lbnode || !node->lbnode->ready)
+		return true;
+	if (!has_other_serving(cluster))
+		return decide_drain(&c, cluster, node->name,
+				    (struct hf_override_command){ .is_dry_run = true });
+	if (!c.allows_outage && !change_node(&c, cluster, node->name, true))
+		return false;
+	c.timeout_s = RESET_LEAVE_S;
+	hf_command_leave(&c);
+	decide_drain(&c, cluster, node->name,
+		     (struct hf_override_command){ .is_end = true, .is_quiet = true });
+	return true;
 }
 
 /* Whether another node can take over from this one. Without one, a drain before shutdown would only
@@ -390,7 +402,7 @@ int hf_command_leave(const struct hf_context *c)
 	body.reason = (char *)c->reason;
 	body.is_leaving = true;
 	hf_query_set_lbnode_request(&q, "drain", &body.base);
-	is_done = send_to_lbnode(c, &q) && wait_until_drained(c, node->name, &q, "");
+	is_done = send_to_lbnode(c, &q) && wait_until_drained(c, node->name, &q);
 	hf_query_free_answers(&q, 1);
 	return is_done ? HF_EXIT_OK : HF_EXIT_FAILED;
 }

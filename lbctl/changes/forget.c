@@ -2,10 +2,12 @@
 /* lbctl forget: removes nodes that are gone for good from the list of members. */
 #include <string.h>
 
+#include "lbctl/changes/decider.h"
 #include "lbctl/changes/propagation.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/cluster/member_id.h"
+#include "proto/hold.h"
 
 /* Returns the ID of a member that the local node once knew but has lost contact with, or 0. If the
  * local node has no record of its earlier peers, any name is accepted, and the ID is derived from
@@ -49,11 +51,28 @@ static bool forget_persistently(const struct hf_context *c, const struct hf_clus
 	return reach.is_on_disk;
 }
 
+/* A machine that joins under this name later is another one. */
+static void end_drains(const struct hf_context *context, const struct hf_cluster *cluster,
+		       const char *name)
+{
+	const struct hf_override_command end = { "drain", .is_end = true };
+	const struct hf_node *decider = hf_find_decider(cluster);
+	const Holdfast__Overrides *known = decider ? decider->overrides : NULL;
+	struct hf_context c = *context;
+
+	HF_EACH (o, known, overrides) {
+		c.hold = o->hold;
+		if (strcmp(o->target, HF_FORMAT(HF_HOLD_NODE "%s", name)) == 0)
+			hf_decide_override(&c, cluster, o->target, &end);
+	}
+}
+
 /* Makes all nodes forget the member. A node that still knew the member would gossip it to the
  * others again. */
 static bool forget_everywhere(const struct hf_context *c, const char *name)
 {
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);
+	HF_SCOPED_CLUSTER *cluster =
+		hf_gather(c->instance, HF_PART_FACTS | HF_PART_OVERRIDES, NULL);
 	const struct hf_node *gone = hf_cluster_node(cluster, name);
 	const uint64_t id = gone ? gone->id : find_missing_member(cluster, name);
 	Holdfast__Forget body = HOLDFAST__FORGET__INIT;
@@ -67,6 +86,7 @@ static bool forget_everywhere(const struct hf_context *c, const char *name)
 				      : "there is no such node");
 		return false;
 	}
+	end_drains(c, cluster, name);
 	is_done = forget_persistently(c, cluster, id);
 	body.name = (char *)name;
 	body.author = (char *)c->by;

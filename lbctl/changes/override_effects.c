@@ -5,34 +5,12 @@
 #include <unistd.h>
 
 #include "lbctl/client/override_text.h"
-#include "lbctl/each.h"
-#include "lbctl/memory.h"
-#include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
+#include "proto/hold.h"
 
 #define NEW_CHECK_TIMEOUT_MS 1000
 #define POLL_MS		     20
-
-bool hf_target_has_backend(const char *target, const Holdfast__BackendState *b)
-{
-	return strcmp(target, HF_FORMAT("%s/%s", target[0] == '+' ? "+" : b->pool, b->name)) == 0;
-}
-
-char *hf_describe_displaced(const Holdfast__OverrideSet *set, const Holdfast__Result *result)
-{
-	const bool has_ended = strcmp(set->action, "none") == 0;
-	char *text = NULL;
-
-	HF_EACH (o, result, displaced)
-		if (strcmp(o->target, set->target) != 0)
-			hf_append_text(&text, "; while it lasts, it hides the override of %s (%s)",
-				       o->target, HF_OVERRIDE_DESCRIBED(o));
-		else
-			hf_append_text(&text, "; it %s: %s", has_ended ? "was" : "replaces",
-				       HF_OVERRIDE_DESCRIBED(o));
-	return text;
-}
 
 /* Whether two targets of overrides can mean the same backend: they are equal, or they are
  * "POOL/NAME" and "+/NAME" (all pools) with the same NAME. */
@@ -43,85 +21,71 @@ static bool targets_overlap(const char *a, const char *b)
 	return strcmp(a, b) == 0 || (x && y && strcmp(x, y) == 0 && (a[0] == '+' || b[0] == '+'));
 }
 
-uint32_t hf_print_remaining_overrides(const struct hf_context *c,
-				      const Holdfast__Overrides *overrides, const char *target)
+static struct hf_cluster *gather_from(const struct hf_context *c, const struct hf_node *n,
+				      unsigned int parts)
 {
-	uint32_t count = 0;
+	return hf_gather(c->instance, parts, n->local ? HF_HERE : n->name);
+}
 
-	HF_EACH (o, overrides, overrides) {
-		if (!targets_overlap(target, o->target) ||
-		    (strcmp(target, o->target) == 0 && strcmp(o->hold, c->hold ?: "") == 0))
+/* Returns whether it has printed any. */
+static bool print_drains_of_list(const struct hf_context *c, const struct hf_node *n,
+				 const char *target, bool is_expected)
+{
+	bool has_any = false;
+
+	HF_EACH (b, n->backends, backends) {
+		if (!hf_override_names(target, b->pool, b->name) || !b->is_listed_as_drained)
 			continue;
-		hf_change_report(c, true, o->target, "still in force: %s; `%s` ends it",
-				 HF_OVERRIDE_DESCRIBED(o), HF_OVERRIDE_REMEDY(o));
-		count++;
+		hf_change_report(c, is_expected, target,
+				 "still in force: the configuration or source of pool %s marks it "
+				 "as drained",
+				 b->pool);
+		has_any = true;
 	}
-	return count;
+	return has_any;
 }
 
-static bool is_up(const Holdfast__BackendState *b)
+bool hf_report_what_stays(const struct hf_context *c, const struct hf_node *decider,
+			  const char *target, const char *action, enum hf_decision decision)
 {
-	return hf_backend_is(b, HF_USABLE_UP) || hf_backend_is(b, HF_USABLE_STARTING);
-}
+	HF_SCOPED_CLUSTER *now = gather_from(c, decider, HF_PART_OVERRIDES | HF_PART_BACKENDS);
+	const bool is_weight = strcmp(action, "weight") == 0;
+	const bool is_expected = decision == HF_DECISION_MADE || c->hold;
+	bool is_hindered = false;
 
-/* Whether the backend has a drain or disable that its state does not show yet. The state is updated
- * a moment after the override is set, and a script's next command can come sooner. */
-static bool is_about_to_leave(const struct hf_node *n, const Holdfast__BackendState *b)
-{
-	HF_EACH (o, n->overrides, overrides)
-		if (!o->weight && hf_target_has_backend(o->target, b) &&
-		    (!b->override || o->set_at > b->override->set_at))
-			return true;
-	return false;
-}
+	HF_EACH_NODE (n, now) {
+		HF_EACH (o, n->overrides, overrides) {
+			const bool hinders = is_weight == (o->weight != 0);
 
-static bool has_other_up(const struct hf_node *n, const Holdfast__BackendState *leaving)
-{
-	HF_EACH (b, n->backends, backends)
-		if (b != leaving && is_up(b) && strcmp(b->pool, leaving->pool) == 0 &&
-		    !is_about_to_leave(n, b))
-			return true;
-	return false;
-}
-
-static bool has_fallback(const struct hf_node *n, const char *pool)
-{
-	HF_EACH (b, n->backends, removed)
-		if (b->may_fall_back && strcmp(b->pool, pool) == 0)
-			return true;
-	return false;
-}
-
-void hf_warn_of_last_backend(const struct hf_node *before, const char *target)
-{
-	HF_EACH (b, before->backends, backends)
-		if ((is_up(b) || b->weight) && hf_target_has_backend(target, b) &&
-		    !has_other_up(before, b))
-			hf_warning("%s was the last usable backend of pool %s, so %s; see `lbctl "
-				   "backends --pool %s`",
-				   b->name, b->pool,
-				   has_fallback(before, b->pool)
-					   ? "backends that its source has dropped serve again"
-					   : "new connections to that pool fail",
-				   b->pool);
+			if (!targets_overlap(target, o->target))
+				continue;
+			hf_change_report(c, is_expected || !hinders, o->target,
+					 "still in force: %s; `%s` ends it",
+					 HF_OVERRIDE_DESCRIBED(o), HF_OVERRIDE_REMEDY(o));
+			is_hindered |= hinders;
+		}
+		is_hindered |= !is_weight && print_drains_of_list(c, n, target, is_expected);
+	}
+	return is_expected || !is_hindered;
 }
 
 /* Returns a backend of the target that waits for a check, or NULL. */
-static const Holdfast__BackendState *find_waiting(const struct hf_cluster *local,
+static const Holdfast__BackendState *find_waiting(const struct hf_cluster *cluster,
 						  const char *target)
 {
-	HF_EACH_NODE (n, local)
+	HF_EACH_NODE (n, cluster)
 		HF_EACH (b, n->backends, backends)
-			if (b->awaits_check && hf_target_has_backend(target, b))
+			if (b->awaits_check && hf_override_names(target, b->pool, b->name))
 				return b;
 	return NULL;
 }
 
-void hf_wait_for_new_check(const struct hf_context *c, const char *target)
+void hf_wait_for_new_check(const struct hf_context *c, const struct hf_node *decider,
+			   const char *target)
 {
 	for (const int64_t deadline = hf_now().ms + NEW_CHECK_TIMEOUT_MS;; usleep(POLL_MS * 1000)) {
-		HF_SCOPED_CLUSTER *local = hf_gather(c->instance, HF_PART_BACKENDS, HF_HERE);
-		const Holdfast__BackendState *b = find_waiting(local, target);
+		HF_SCOPED_CLUSTER *cluster = gather_from(c, decider, HF_PART_BACKENDS);
+		const Holdfast__BackendState *b = find_waiting(cluster, target);
 
 		if (b && hf_now().ms < deadline)
 			continue;

@@ -74,7 +74,7 @@ static void record_reached(struct hf_propagation *propagation, const struct hf_n
 
 static bool needs_spread(const struct hf_node *n, const Holdfast__Result *decided)
 {
-	return !n->local && n->lbnode && decided->n_decided;
+	return n->lbnode && decided->n_decided;
 }
 
 static void record_node_result(struct hf_propagation *propagation, const struct hf_node *n,

@@ -12,7 +12,7 @@ struct hf_propagation {
 	bool is_on_disk; /* at least one node has stored the decision */
 };
 
-/* Sends the decision of the local lbnode to all other nodes, and waits until it is on their disks.
+/* Sends the decision of one lbnode to all nodes, and waits until it is on their disks.
  * Warns of nodes that can't store it. `cluster` must have HF_PART_FACTS. */
 struct hf_propagation hf_propagate_decision(const struct hf_context *context,
 					    const struct hf_cluster *cluster,

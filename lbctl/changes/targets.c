@@ -4,11 +4,12 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbctl/changes/override_effects.h"
+#include "lbctl/client/gather.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/discovery/endpoint_list.h"
+#include "proto/hold.h"
 
 /* Returns the node's i-th backend, removed or not; NULL after the last one. */
 static const Holdfast__BackendState *backend_at(const struct hf_node *n, size_t i)
@@ -34,7 +35,8 @@ static bool has_target(const struct hf_node *n, const char *target, const struct
 	const Holdfast__BackendState *b;
 
 	for (size_t i = 0; (b = backend_at(n, i)); i++)
-		if (hf_target_has_backend(target, b) && !(except && has_address(b, except)))
+		if (hf_override_names(target, b->pool, b->name) &&
+		    !(except && has_address(b, except)))
 			return true;
 	return false;
 }
@@ -121,7 +123,7 @@ struct hf_targets hf_targets_resolve(const char *instance, const char *name)
 	return t;
 }
 
-bool hf_target_is_only_elsewhere(const char *instance, const char *target)
+bool hf_target_is_only_elsewhere(const char *instance, const char *node, const char *target)
 {
 	HF_SCOPED_CLUSTER *c = hf_gather(instance, HF_PART_BACKENDS, NULL);
 	bool is_elsewhere = false;
@@ -129,7 +131,7 @@ bool hf_target_is_only_elsewhere(const char *instance, const char *target)
 	HF_EACH_NODE (n, c) {
 		if (!has_target(n, target, NULL))
 			continue;
-		if (n->local)
+		if (strcmp(n->name, node) == 0)
 			return false;
 		is_elsewhere = true;
 	}

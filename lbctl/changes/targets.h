@@ -23,7 +23,7 @@ void hf_targets_add(struct hf_targets *targets, const char *target);
 void hf_targets_free(struct hf_targets *targets);
 #define HF_SCOPED_TARGETS __attribute__((cleanup(hf_targets_free))) struct hf_targets
 
-/* Whether another node has the target's backend, and this one does not. */
-bool hf_target_is_only_elsewhere(const char *instance, const char *target);
+/* Whether another node has the target's backend, and `node` does not. */
+bool hf_target_is_only_elsewhere(const char *instance, const char *node, const char *target);
 
 #endif

@@ -200,6 +200,9 @@ const char *hf_node_version(const struct hf_node *n)
 
 bool hf_node_is_older_than(const struct hf_node *n, const char *release)
 {
+	/* A build's version may be that of the previous release, with a later date. */
+	if (strcmp(release, HF_THIS_RELEASE) == 0)
+		return n->lbnode && !n->lbnode->guards_overrides;
 	return n->lbnode && strverscmp(hf_node_version(n), release) < 0;
 }
 

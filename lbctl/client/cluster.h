@@ -146,6 +146,7 @@ const Holdfast__NodeMember *hf_member_on_node(const struct hf_node *node, uint64
 const char *hf_node_version(const struct hf_node *node);
 /* The oldest release that works beside this one. */
 #define HF_PREVIOUS_RELEASE "0.5.0"
+#define HF_THIS_RELEASE	    "this release"
 /* Whether the node's lbnode has answered, and is older than that release. */
 bool hf_node_is_older_than(const struct hf_node *node, const char *release);
 /* Returns the node's part in changes of the configuration, or NULL if its lbnode has not answered.

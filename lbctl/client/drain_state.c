@@ -32,7 +32,7 @@ const char *hf_drain_pending_step(const Holdfast__NodeState *state)
 					"they are lost";
 	if (state->is_needed)
 		return "it keeps announcing VIPs that no other node takes over (lbctl bgp); "
-		       "`lbctl drain node` with --force withdraws them";
+		       "`lbctl drain node` with --allow-outage withdraws them";
 	if (state->announced)
 		return "routers are moving to other paths; then lbbgp withdraws its VIPs";
 	if (state->held && state->others)

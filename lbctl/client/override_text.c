@@ -2,6 +2,7 @@
 #include "lbctl/client/override_text.h"
 
 #include <stdio.h>
+#include <string.h>
 
 #include "proto/hold.h"
 
@@ -25,9 +26,15 @@ const char *hf_override_describe(const Holdfast__OverrideState *o, char text[HF_
 
 const char *hf_override_remedy(const Holdfast__OverrideState *o, char text[HF_OVERRIDE_TEXT])
 {
-	const char *node = hf_hold_node_of(o->target);
+	const char *node = o->drained_node[0] ? o->drained_node : hf_hold_node_of(o->target);
 
-	snprintf(text, HF_OVERRIDE_TEXT, "lbctl undrain %s %s%s%s", node ? "node" : "backend",
-		 node ?: o->target, o->hold[0] ? " --hold " : "", o->hold);
+	if (o->weight)
+		snprintf(text, HF_OVERRIDE_TEXT, "lbctl weight %s default", o->target);
+	else if (strcmp(o->action, "disable") == 0)
+		snprintf(text, HF_OVERRIDE_TEXT, "lbctl enable %s", o->target);
+	else
+		snprintf(text, HF_OVERRIDE_TEXT, "lbctl undrain %s %s%s%s",
+			 node ? "node" : "backend", node ?: o->target, o->hold[0] ? " --hold " : "",
+			 o->hold);
 	return text;
 }

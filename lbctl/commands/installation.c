@@ -41,10 +41,15 @@ const struct hf_command hf_installation_commands[] = {
 	{
 		.name = "reset",
 		.run = hf_command_reset,
+		.options = HF_OPTIONS(HF_OPTION_WITH_HELP(
+			"allow-outage",
+			"Go on even if clients lose a service or their connections")),
 		.summary = "Undo init or join on this host",
-		.details = "This drains the node, stops its daemons, deletes its key, and renames "
-			   "its configuration to holdfast.yaml.old. Afterwards, run `lbctl forget "
-			   "node NAME` on a node that remains.",
+		.details =
+			"This drains the node, and waits up to five minutes for its connections. "
+			"Then it stops the daemons, deletes the key, and renames "
+			"the configuration to holdfast.yaml.old. Afterwards, run `lbctl forget "
+			"node NAME` on a node that remains.",
 		.is_rare = true,
 	},
 	{

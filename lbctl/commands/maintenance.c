@@ -6,6 +6,8 @@
 	"A backend's NAME is POOL/NAME, or only NAME for all of its pools. `lbctl backends` " \
 	"lists them."
 
+#define ALLOW_OUTAGE HF_OPTION_WITH_HELP("allow-outage", "Go on even if clients lose a service")
+
 const struct hf_command hf_maintenance_commands[] = {
 	{
 		.name = "drain",
@@ -15,17 +17,17 @@ const struct hf_command hf_maintenance_commands[] = {
 		.max_args = 2,
 		.run = hf_command_drain,
 		.options = HF_OPTIONS(
-			HF_OPTION_WITH_HELP("hold", "For a backend or node: drain it beside other "
-						    "overrides, until `lbctl undrain --hold NAME`"),
+			HF_OPTION_WITH_HELP("hold",
+					    "For a backend or node: name the drain, so that only "
+					    "`lbctl undrain --hold NAME` ends it"),
 			HF_OPTION_WITH_HELP(
 				"for",
 				"For a backend: end the drain after SECONDS (default: never)"),
 			HF_OPTION_WITH_HELP(
 				"timeout",
 				"For a node: wait at most SECONDS (default: 300; 0: do not wait)"),
-			HF_OPTION_WITH_HELP(
-				"force",
-				"For a node: drain it even if no other node announces its VIPs"),
+			ALLOW_OUTAGE,
+			HF_OPTION_WITH_HELP("force", "For a node: the same as --allow-outage"),
 			HF_OPTION_WITH_HELP("node", "For a service: withdraw it only on this node"),
 			HF_OPTION_WITH_HELP("here",
 					    "For a service: withdraw it only on the local node"),
@@ -36,12 +38,12 @@ const struct hf_command hf_maintenance_commands[] = {
 			"ones. " BACKEND_NAME " The command returns at once; `lbctl wait drained "
 			"backend NAME` waits for the last connection.\n"
 			"A drained node hands its traffic over to the other nodes. When the "
-			"command has succeeded, you can stop the node. Without --hold, the drain "
-			"ends when its lbnode restarts.\n"
+			"command has succeeded, you can stop the node. It stays drained "
+			"through restarts. A service's last working backend or node is not "
+			"drained.\n"
 			"A service's NAME is its VIP, which is then withdrawn from BGP. Unless you "
 			"name a node, all nodes withdraw it, and its clients lose it. With a node, "
 			"NAME may be \"all\".\n"
-			"A backend's drain ends its previous override, unless it has --hold. "
 			"To undo a drain, run `lbctl undrain` with the same two words, and the "
 			"same --hold.",
 		.examples = "lbctl drain backend web/web1 --reason \"new disk\"\n"
@@ -51,7 +53,7 @@ const struct hf_command hf_maintenance_commands[] = {
 	},
 	{
 		.name = "undrain",
-		.synonyms = "enable uncordon resume start",
+		.synonyms = "uncordon resume start",
 		.synopsis = "backend|node|service NAME",
 		.min_args = 2,
 		.max_args = 2,
@@ -64,10 +66,10 @@ const struct hf_command hf_maintenance_commands[] = {
 			HF_OPTION_WITH_HELP(
 				"here", "For a service: announce it again only on the local node"),
 			HF_CHANGE_OPTIONS),
-		.summary = "Put it back: undo drain, disable or weight",
+		.summary = "Put it back: end a drain",
 		.details = "Name a backend as it was named when it was taken out. `lbctl "
 			   "overrides` lists these names. A backend gets clients again when a new "
-			   "check has passed.",
+			   "check has passed, unless it is disabled or has another drain.",
 		.examples = "lbctl undrain backend web/web1\n"
 			    "lbctl undrain backend web/web1 --hold deploy\n"
 			    "lbctl undrain node lb2",
@@ -81,11 +83,27 @@ const struct hf_command hf_maintenance_commands[] = {
 		.run = hf_command_disable,
 		.options = HF_OPTIONS(
 			HF_OPTION_WITH_HELP("for", "Put it back after SECONDS (default: never)"),
-			HF_CHANGE_OPTIONS),
-		.summary = "Take a backend out, and end its connections",
-		.details = BACKEND_NAME "\n"
-					"To undo this, run `lbctl undrain backend NAME`.",
+			ALLOW_OUTAGE, HF_CHANGE_OPTIONS),
+		.summary = "Take a backend out until `enable`, and end its connections",
+		.details = BACKEND_NAME
+		"\n"
+		"A service's last working backend is not disabled, unless it is a primary. "
+		"To undo this, run `lbctl enable NAME`.",
 		.examples = "lbctl disable backend web/web1",
+	},
+	{
+		.name = "enable",
+		.synopsis = "[backend] NAME",
+		.min_args = 1,
+		.max_args = 1,
+		.optional_keyword = "backend",
+		.run = hf_command_enable,
+		.options = HF_OPTIONS(HF_CHANGE_OPTIONS),
+		.summary = "End a backend's disable",
+		.details = "Name the backend as it was named when it was disabled. It gets clients "
+			   "again when a new check has passed, unless it is drained.",
+		.examples = "lbctl enable backend web/web1",
+		.is_rare = true,
 	},
 	{
 		.name = "weight",
@@ -111,10 +129,12 @@ const struct hf_command hf_maintenance_commands[] = {
 		.run = hf_command_overrides,
 		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
 		.summary = "List backends that are drained, disabled or weighted",
-		.details = "Each override has its author, reason and end. \"+/NAME\" stands for a "
-			   "backend in all of its pools. `lbctl undrain backend NAME` ends an "
-			   "override. A hold also needs its --hold. Holds of nodes are listed as "
-			   "\"node:NAME\".",
+		.details =
+			"Each override has its author, reason and end. \"+/NAME\" stands for a "
+			"backend in all of its pools, and \"node:NAME\" for a node. `lbctl "
+			"undrain` "
+			"ends a drain, `lbctl enable` a disable, and `lbctl weight NAME default` "
+			"a weight.",
 		.api_parameters = "",
 	},
 	{

@@ -9,6 +9,7 @@
 #include "lbctl/config/running_pool.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
+#include "proto/hold.h"
 
 #define CATEGORY "decision"
 
@@ -37,6 +38,8 @@ static void diff_override(struct hf_changes *changes, const struct hf_config_edi
 	struct successors s = { .target = o->target };
 
 	hf_config_edit_map_target(edit, o->target, add_successor, &s);
+	if (!o->weight)
+		hf_config_edit_map_takeovers(edit, o->target, add_successor, &s);
 	if (s.others)
 		hf_change_add(changes, CATEGORY, 0, "~ %s: its override %s %s (%s)", o->target,
 			      s.has_target ? "also applies to" : "moves to", s.others,
@@ -56,13 +59,6 @@ static void diff_override(struct hf_changes *changes, const struct hf_config_edi
 	free(s.others);
 }
 
-/* Whether the override's target names this backend of this pool. */
-static bool is_target(const Holdfast__OverrideState *o, const char *pool, const char *backend)
-{
-	return strcmp(o->target, HF_FORMAT("%s/%s", pool, backend)) == 0 ||
-	       strcmp(o->target, HF_FORMAT("+/%s", backend)) == 0;
-}
-
 /* Returns the name that backend `b` of the running pool `from` would have in `pool`, or NULL if
  * `pool` does not have that server. */
 static const char *name_in_pool(const struct hf_running_pool *from, const Holdfast__BackendState *b,
@@ -79,8 +75,17 @@ static bool has_equal_override(const struct hf_node *n, const Holdfast__Override
 			       const char *pool, const char *backend)
 {
 	HF_EACH (o, n->overrides, overrides)
-		if (is_target(o, pool, backend) && strcmp(o->action, wanted->action) == 0 &&
-		    o->weight == wanted->weight)
+		if (hf_override_names(o->target, pool, backend) &&
+		    strcmp(o->action, wanted->action) == 0 && o->weight == wanted->weight)
+			return true;
+	return false;
+}
+
+static bool takes_service(const struct hf_comparison *c, const struct hf_config_pool *from,
+			  const struct hf_config_pool *to)
+{
+	HF_EACH_IN (pair, c->edit.takeovers, c->edit.takeover_count)
+		if (&c->old->pools[pair->old_pool] == from && &c->next->pools[pair->pool] == to)
 			return true;
 	return false;
 }
@@ -97,7 +102,8 @@ static void diff_split(const struct hf_comparison *c, const struct hf_config_poo
 		const char *name = name_in_pool(&from, b, next);
 
 		HF_EACH (o, c->node->overrides, overrides)
-			if (name && is_target(o, b->pool, b->name) &&
+			if (name && hf_override_names(o->target, b->pool, b->name) &&
+			    (o->weight || !takes_service(c, origin, next)) &&
 			    !has_equal_override(c->node, o, next->name, name))
 				hf_change_add(
 					c->changes, CATEGORY, 0,
@@ -118,23 +124,12 @@ static bool may_have_overrides(const struct hf_node *n, const char *pool)
 	return false;
 }
 
-/* Reports overrides that the pool with this index would bypass, because it has the same servers as
- * a running pool. A new pool is compared with all running pools; an existing pool only with those
- * from which it takes a service. */
+/* Reports overrides that a new pool would bypass, because it has the same servers as a running
+ * one. */
 static void diff_splits(const struct hf_comparison *c, uint32_t pool)
 {
-	const struct hf_config_pool *same = c->edit.old_pool[pool];
-	HF_SCOPED bool *is_origin = hf_allocate(c->old->pool_count, sizeof(*is_origin));
-
-	HF_EACH_IN (s, c->next->services, c->next->service_count) {
-		const struct hf_config_pool *origin =
-			s->pool == pool ? hf_pool_of_service(c->old, s) : NULL;
-
-		if (origin && origin != same)
-			is_origin[origin - c->old->pools] = true;
-	}
-	for (uint32_t p = 0; p < c->old->pool_count; p++)
-		if ((!same || is_origin[p]) && may_have_overrides(c->node, c->old->pools[p].name))
+	for (uint32_t p = 0; !c->edit.old_pool[pool] && p < c->old->pool_count; p++)
+		if (may_have_overrides(c->node, c->old->pools[p].name))
 			diff_split(c, &c->old->pools[p], &c->next->pools[pool]);
 }
 

@@ -1,4 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
+#include "lbctl/changes/change.h"
 #include "lbctl/setup/host.h"
 
 #include <errno.h>
@@ -258,7 +259,6 @@ int hf_command_reset(const struct hf_context *context)
 	HF_SCOPED char *present = hf_read_file(HF_DEFAULT_CONFIG, NULL);
 	const bool is_ours = present && strstr(present, GENERATED_MARK);
 
-	(void)context;
 	if (!present) {
 		printf("This host is not a node.\n");
 		return HF_EXIT_OK;
@@ -269,7 +269,11 @@ int hf_command_reset(const struct hf_context *context)
 			 "`lbnode --detach`");
 	if (!is_ours || !is_root())
 		return HF_EXIT_FAILED;
-	if (!hf_host_run("lbctl leave --timeout 10 --reason reset || true") || !hf_host_undo())
+	if (!hf_drain_before_reset(context)) {
+		hf_error("this host is still a node; `lbctl reset --allow-outage` stops it anyway");
+		return HF_EXIT_FAILED;
+	}
+	if (!hf_host_undo())
 		return HF_EXIT_FAILED;
 	printf("stopped and disabled: " UNITS "\nremoved " KEY_FILE
 	       "\nmoved the configuration to " HF_DEFAULT_CONFIG

@@ -66,7 +66,7 @@ static struct hf_cell explain_state(const struct hf_backend_sum *sum)
 	else if (hf_backend_is(b, HF_USABLE_DRAINED))
 		hf_append_text(&cell.text, "drained by the pool's member file");
 	else if (b->fallback)
-		hf_append_text(&cell.text, "dropped by its source, which lists no usable backend");
+		hf_append_text(&cell.text, "removed, but its pool lists no usable backend");
 	else
 		append_role(&cell.text, b);
 	if (o && o->seconds_left)

@@ -7,9 +7,6 @@
  * connections, and its pools' discovery sources, such as DNS. hf_readiness_not_ready_reason() goes
  * through these waits. An lbnode that took over a running data plane (`took_over`) is serving
  * already, and skips most of them.
- *
- * The node drains while it has a **hold**, which is a named drain that the cluster stores, or the
- * **unnamed drain**, which ends with this process.
  */
 #include "lbnode/announce/readiness.h"
 
@@ -161,13 +158,13 @@ void hf_readiness_set_config_outdated(struct hf_readiness *r, bool is_config_out
 	r->is_config_outdated = is_config_outdated;
 }
 
-static struct hf_node_drain drain_from_hold(const struct hf_override *hold)
+static struct hf_node_drain drain_from_override(const struct hf_override *stored)
 {
-	struct hf_node_drain drain = { .at_ms = hold->set_at, .is_forced = hold->is_forced };
+	struct hf_node_drain drain = { .at_ms = stored->set_at, .is_forced = stored->is_forced };
 
-	snprintf(drain.author, sizeof(drain.author), "%s", hold->author);
-	snprintf(drain.reason, sizeof(drain.reason), "%s", hold->reason);
-	snprintf(drain.hold, sizeof(drain.hold), "%s", hold->hold);
+	snprintf(drain.author, sizeof(drain.author), "%s", stored->author);
+	snprintf(drain.reason, sizeof(drain.reason), "%s", stored->reason);
+	snprintf(drain.hold, sizeof(drain.hold), "%s", stored->hold);
 	return drain;
 }
 
@@ -183,12 +180,12 @@ static void log_drain(bool draining, const char *author, const char *reason)
  * are logged if the drain ends. */
 static bool update_drain(struct hf_readiness *r, const char *author, const char *reason)
 {
-	const struct hf_override *hold =
-		hf_health_find_node_hold(r->deps.health, r->deps.lbnode->config->node.name);
-	const bool draining = hold || r->has_unnamed_drain;
+	const struct hf_override *stored =
+		hf_health_find_node_drain(r->deps.health, r->deps.lbnode->config->node.name);
+	const bool draining = stored || r->has_transient_drain;
 
-	r->drain = hold ? drain_from_hold(hold) : r->unnamed_drain;
-	r->drain.is_forced |= r->unnamed_drain.is_forced;
+	r->drain = stored ? drain_from_override(stored) : r->transient_drain;
+	r->drain.is_forced |= r->transient_drain.is_forced;
 	if (draining == r->draining)
 		return false;
 	r->draining = draining;
@@ -205,22 +202,20 @@ bool hf_readiness_update_drain(struct hf_readiness *r)
 	return update_drain(r, "", "");
 }
 
-/* Starts the unnamed drain. Operators also repeat the drain command just to wait for the drain to
- * finish, so a repeat keeps the first author, and a forced drain stays forced. */
 void hf_readiness_drain(struct hf_readiness *r, const struct hf_node_drain *drain)
 {
-	if (!r->has_unnamed_drain)
-		r->unnamed_drain = *drain;
-	r->has_unnamed_drain = true;
-	r->unnamed_drain.is_leaving = drain->is_leaving;
-	r->unnamed_drain.is_forced |= drain->is_forced;
+	if (!r->has_transient_drain)
+		r->transient_drain = *drain;
+	r->has_transient_drain = true;
+	r->transient_drain.is_leaving = drain->is_leaving;
+	r->transient_drain.is_forced |= drain->is_forced;
 	update_drain(r, "", "");
 }
 
 void hf_readiness_undrain(struct hf_readiness *r, const char *author, const char *reason)
 {
-	r->has_unnamed_drain = false;
-	r->unnamed_drain = (struct hf_node_drain){ 0 };
+	r->has_transient_drain = false;
+	r->transient_drain = (struct hf_node_drain){ 0 };
 	update_drain(r, author, reason);
 }
 

@@ -2,9 +2,8 @@
 /*
  * Tracks whether this node can serve (it is ready), and whether it should (it is not draining).
  *
- * An operator can drain a node in two ways. A **hold** is a drain with a name; the cluster stores
- * it in its gossiped key-value (KV) store, so it survives restarts. The **unnamed drain** is kept
- * only in this process, and ends with it.
+ * An operator's drain of a node is an override, and so survives restarts. The **transient drain**
+ * of a shutdown is kept only in this process, and ends with it.
  */
 #ifndef HF_LBNODE_READINESS_H
 #define HF_LBNODE_READINESS_H
@@ -30,10 +29,9 @@ struct hf_node_drain {
 	uint64_t at_ms; /* Unix time */
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
-	/* Name of the hold; "" for the unnamed drain. */
-	char hold[HF_HOLD_NAME_MAX + 1];
-	bool is_leaving; /* `lbctl leave` started the drain */
-	bool is_forced;	 /* VIPs are withdrawn even if no other node announces them */
+	char hold[HF_HOLD_NAME_MAX + 1]; /* its name, or "" */
+	bool is_leaving;		 /* `lbctl leave` started the drain */
+	bool is_forced; /* VIPs are withdrawn even if no other node announces them */
 };
 
 struct hf_readiness {
@@ -53,9 +51,9 @@ struct hf_readiness {
 	/* The node has missed an `lbctl apply`, and has not caught up yet. */
 	bool is_config_outdated;
 	bool draining;
-	struct hf_node_drain drain; /* while draining: the hold, or else `unnamed_drain` */
-	bool has_unnamed_drain;
-	struct hf_node_drain unnamed_drain;
+	struct hf_node_drain drain; /* while draining: an operator's, or else the transient one */
+	bool has_transient_drain;
+	struct hf_node_drain transient_drain;
 	uint64_t forwarded_packets; /* the data plane's counter at the last poll */
 	/* When `forwarded_packets` or `draining` last changed. */
 	struct hf_ms idle_since;
@@ -74,13 +72,12 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *readiness);
  * learnt. */
 const char *hf_readiness_not_ready_reason(struct hf_readiness *readiness);
 
-/* Start and end the unnamed drain. The author and the reason are logged; either may be "". A
- * repeated drain keeps its first author. The node drains while it has the unnamed drain or a
- * hold. */
+/* Start and end the transient drain. The author and the reason are logged; either may be "". A
+ * repeated drain keeps its first author. */
 void hf_readiness_drain(struct hf_readiness *readiness, const struct hf_node_drain *drain);
 void hf_readiness_undrain(struct hf_readiness *readiness, const char *author, const char *reason);
-/* Rereads the node's holds. If the node starts or stops draining, notifies the daemons syncd and
- * lbbgp, and returns true. Call it when the KV store has changed, or 20 times a second. */
+/* Rereads the node's overrides. If the node starts or stops draining, notifies the daemons syncd
+ * and lbbgp, and returns true. Call it when the KV store has changed, or 20 times a second. */
 bool hf_readiness_update_drain(struct hf_readiness *readiness);
 
 /* Reads the data plane's packet counter. Returns whether a packet has been forwarded since the last

@@ -133,7 +133,9 @@ void hf_messages_warn_of_file_effects(const char *config_path,
 
 static const char *describe_override(const struct hf_override *o)
 {
-	return o->action == HF_OVERRIDE_NONE ? "undrain" : hf_override_action_name(o->action);
+	if (o->action || o->kv_kind == HF_KV_WEIGHT_OVERRIDE)
+		return o->action ? hf_override_action_name(o->action) : "default weight";
+	return o->kv_kind == HF_KV_DRAIN_OVERRIDE ? "undrain" : "enable";
 }
 
 /* Reports the latest conflict between two overrides, unless it was reported already. */

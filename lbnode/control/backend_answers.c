@@ -291,6 +291,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	if (backend->member.is_removed)
 		to->removed_s = (hf_now().ms - backend->member.removal.removed_at.ms) / 1000;
 	to->backup = backend->member.is_backup;
+	to->is_listed_as_drained = backend->member.is_drained;
 	to->reported_weight = backend->reported.value;
 	/* Whether lbhost currently sends health reports: it offers a port, and no error is
 	 * known. */
@@ -300,6 +301,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->encapsulation = (char *)hf_config_encapsulation_name(backend->member.encapsulation);
 	to->endpoint = backend->member.identity;
+	to->is_own = hf_forwarding_is_own_backend(deps->forwarding, id);
 	to->off_link = hf_forwarding_is_off_link(deps->forwarding, id);
 	to->answers_arp = backend->member.encapsulation == HF_CONFIG_DIRECT &&
 			  deps->direct_monitor->backend[id].vip_reply_rounds_left;
@@ -327,8 +329,8 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	if (backend->override.action == HF_OVERRIDE_NONE)
 		return;
 	holdfast__override_state__init(&page.overrides[row]);
-	hf_overrides_fill(hf_planner_plan(deps->planner), deps->shared, &backend->override,
-			  &page.overrides[row]);
+	hf_overrides_fill(hf_planner_plan(deps->planner), deps->health, deps->shared,
+			  &backend->override, &page.overrides[row]);
 	to->override = &page.overrides[row];
 }
 

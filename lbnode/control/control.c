@@ -76,7 +76,8 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_FORGET:
 		return forget_peer(c, message->forget, from);
 	case HOLDFAST__TO_NODE__BODY_OVERRIDES:
-		return hf_overrides_answer_list(hf_planner_plan(deps->planner), deps->shared,
+		return hf_overrides_answer_list(hf_planner_plan(deps->planner),
+						deps->check_runner->health, deps->shared,
 						message->overrides->from, from);
 	case HOLDFAST__TO_NODE__BODY_BACKENDS:
 		return hf_answer_backends(&deps->backends, message->backends->from, from);

@@ -198,7 +198,7 @@ static void fill_drain(const struct hf_readiness *readiness, Holdfast__NodeFacts
 {
 	to->stands_aside = hf_readiness_is_shadow_mode(readiness);
 	to->draining = readiness->draining;
-	to->knows_holds = true;
+	to->knows_holds = to->guards_overrides = true;
 	if (!readiness->draining)
 		return;
 	to->drain = HF_NEW(node_drain);

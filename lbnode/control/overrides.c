@@ -1,16 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * Handles lbctl's commands that set and list overrides: drains, weights and other administrative
- * states of backends. Overrides are entries in the gossiped key-value (KV) store, so they apply to
- * all nodes. Start at hf_overrides_answer_set().
- *
- * An override's target is "POOL/BACKEND", or "+/BACKEND" for all pools. A target has one ordinary
- * override, which the next one displaces, and which the action "none" ends.
- *
- * A target can also have holds. A hold is a drain with a name, so that several operators or tools
- * can each drain the target and end only their own drain. The target of a hold may also be a node.
- * An empty hold name stands for the ordinary override.
- */
 #include "lbnode/control/overrides.h"
 
 #include <errno.h>
@@ -21,22 +9,22 @@
 #include "lbnode/control/deferred_reply.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/health/core/active.h"
+#include "lbnode/health/core/outage_guard.h"
 #include "lbnode/health/runner.h"
+#include "lbnode/migration/core/overrides.h"
 #include "lbnode/plan/core/plan.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define PAGE_ENTRIES  100 /* overrides in a reply; far below the message size limit */
-#define DISPLACED_MAX 8
+#define PAGE_ENTRIES 100 /* overrides in a reply; far below the message size limit */
 
-/* The KV entries that a request has written, and the overrides that it has displaced. */
+/* The KV entries that a request has written, and the override that it has displaced. */
 struct request_effect {
 	/* The pointers are valid until the KV store changes. */
 	const struct hf_kv_entry *entries[HF_REPLY_ENTRIES_MAX];
 	uint32_t count;
-	struct hf_override displaced[DISPLACED_MAX];
-	uint32_t displaced_count;
+	struct hf_override displaced; /* without an action: none */
 };
 
 static void add_entry(struct request_effect *effect, const struct hf_kv_entry *entry)
@@ -45,27 +33,23 @@ static void add_entry(struct request_effect *effect, const struct hf_kv_entry *e
 		effect->entries[effect->count++] = entry;
 }
 
-/* Returns the pool's backend that the target names, or NULL. "+/web1" stands for web1 in any pool.
- */
 static const struct hf_backend_status *find_in_pool(const struct hf_plan_pool *pool,
 						    const char *target)
 {
-	const char *slash = strchr(target, '/'), *name = pool->config->name;
-	size_t length = slash - target;
+	const char *name = pool->config->name;
 
-	if (target[0] != '+' && (strncmp(name, target, length) != 0 || name[length]))
+	if (target[0] != '+' && strncmp(target, name, strlen(name)) != 0)
 		return NULL;
 	for (uint32_t b = 0; b < hf_plan_total_backends(pool); b++)
-		if (strcmp(pool->backends[b].member.name, slash + 1) == 0)
+		if (hf_override_names(target, name, pool->backends[b].member.name))
 			return &pool->backends[b];
 	return NULL;
 }
 
-/* Whether the target is a backend of some pool, or a node. A removed backend counts only with
- * `include_removed`, or while it serves again as a fallback. */
+/* Whether the target is a node, whose name lbctl has checked, or a backend of some pool. A removed
+ * backend counts only with `include_removed`, or while it serves again as a fallback. */
 static bool target_exists(const struct hf_plan *plan, const char *target, bool include_removed)
 {
-	/* The target is a node. lbctl has already checked its name. */
 	if (hf_hold_node_of(target))
 		return true;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++) {
@@ -85,7 +69,7 @@ static bool is_target_current(const struct hf_plan *plan, const char *target)
 
 static bool parse_action(const char *name, enum hf_override_action *action)
 {
-	for (int i = HF_OVERRIDE_NONE; i <= HF_OVERRIDE_WEIGHT; i++) {
+	for (int i = HF_OVERRIDE_DRAIN; i <= HF_OVERRIDE_WEIGHT; i++) {
 		*action = (enum hf_override_action)i;
 		if (strcmp(hf_override_action_name(*action), name) == 0)
 			return true;
@@ -126,47 +110,23 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 	return error;
 }
 
-/* Records the target's override with this hold name as displaced, if it is in force. */
-static void add_displaced(struct request_effect *effect, const struct hf_shared_state *shared,
-			  const char *target, const char *hold)
+static bool is_end(const Holdfast__OverrideSet *request)
 {
-	const struct hf_kv_entry *entry = hf_hold_find_entry(hf_shared_store(shared), target, hold);
-	struct hf_override_parts parts;
-
-	if (entry && effect->displaced_count < DISPLACED_MAX &&
-	    hf_override_decode_parts(entry, &parts) &&
-	    hf_override_is_in_force(&parts.decision, hf_shared_stamp(shared, hf_now())))
-		effect->displaced[effect->displaced_count++] = parts.decision;
+	return strcmp(request->action, "none") == 0;
 }
 
-/* Collects the overrides that the new one displaces, so that lbctl can show them. */
-static void find_displaced(struct request_effect *effect, const struct hf_plan *plan,
-			   const struct hf_shared_state *shared, const struct hf_override *override)
-{
-	const char *slash_and_backend = strchr(override->target, '/');
-
-	add_displaced(effect, shared, override->target, override->hold);
-	/* A hold, or the end of an override, affects only the entry of the same target and name. */
-	if (override->hold[0] || override->action == HF_OVERRIDE_NONE)
-		return;
-	/* A backend's overrides for one pool and for all pools are separate entries, but only the
-	 * newer one takes effect. So each kind also displaces the other. */
-	if (override->target[0] != '+')
-		add_displaced(effect, shared, HF_FORMAT("+%s", slash_and_backend), "");
-	for (uint32_t i = 0; override->target[0] == '+' && i < plan->config->pool_count; i++)
-		add_displaced(effect, shared,
-			      HF_FORMAT("%s%s", plan->config->pools[i].name, slash_and_backend),
-			      "");
-}
-
-/* Parses the request into *override. `stamp` is the current time by the cluster's clock. Returns
- * NULL on success, or an error message. */
+/* Parses the override that the request sets or ends. `stamp` is the current time by the cluster's
+ * clock. Returns NULL on success, or an error message. */
 static const char *parse_override(const Holdfast__OverrideSet *request, struct hf_stamp stamp,
 				  struct hf_override *override)
 {
-	*override =
-		(struct hf_override){ .weight = request->weight, .is_forced = request->is_forced };
-	if (!parse_action(request->action, &override->action))
+	const char *ended = request->ends[0] ? request->ends : "drain";
+
+	*override = (struct hf_override){
+		.weight = request->weight,
+		.is_forced = request->allows_outage && hf_hold_node_of(request->target),
+	};
+	if (!parse_action(is_end(request) ? ended : request->action, &override->action))
 		return "the action must be drain, disable, weight or none";
 	if (!hf_override_text_is_valid(request->author))
 		return "the author must be printable UTF-8 of at most 120 bytes";
@@ -177,72 +137,154 @@ static const char *parse_override(const Holdfast__OverrideSet *request, struct h
 	if (request->seconds > HF_OVERRIDE_SECONDS_MAX)
 		return "it can last 31536000 seconds (a year) at most; for longer, change the "
 		       "configuration";
-	if (request->seconds && override->action != HF_OVERRIDE_NONE)
+	override->kv_kind = hf_override_kv_kind(override);
+	if (request->seconds)
 		override->expires.tenths = stamp.tenths + request->seconds * HF_STAMPS_PER_SECOND;
 	snprintf(override->target, sizeof(override->target), "%s", request->target);
-	snprintf(override->hold, sizeof(override->hold), "%s", request->hold);
+	if (strcmp(request->hold, HF_HOLD_PLAIN) != 0)
+		snprintf(override->hold, sizeof(override->hold), "%s", request->hold);
 	snprintf(override->author, sizeof(override->author), "%s", request->author);
 	snprintf(override->reason, sizeof(override->reason), "%s", request->reason);
 	return NULL;
 }
 
-static void log_override(const struct hf_override *override)
+static void log_override(const struct hf_override *o, bool has_ended)
 {
-	hf_notice("override: %s %s%s%s, by %s%s%s", override->target,
-		  hf_override_action_name(override->action),
-		  override->action == HF_OVERRIDE_WEIGHT ? HF_FORMAT(" %u", override->weight) : "",
-		  override->hold[0] ? HF_FORMAT(" (hold %s)", override->hold) : "",
-		  override->author, override->reason[0] ? ": " : "", override->reason);
+	hf_notice("override: %s %s%s%s%s, by %s%s%s", o->target, hf_override_action_name(o->action),
+		  o->weight ? HF_FORMAT(" %u", o->weight) : "",
+		  o->hold[0] ? HF_FORMAT(" (hold %s)", o->hold) : "", has_ended ? " ended" : "",
+		  o->author, o->reason[0] ? ": " : "", o->reason);
 }
 
-/* Checks a request whose target is in no pool. Returns NULL if it is allowed, or an error
- * message. */
-static const char *check_unknown_target(const struct hf_shared_state *shared,
+/* Returns the decision in the override's entry. It has no action unless it is in force. */
+static struct hf_override read_decision(const struct hf_shared_state *shared,
 					const struct hf_override *override)
 {
-	const struct hf_kv_entry *entry =
-		hf_hold_find_entry(hf_shared_store(shared), override->target, override->hold);
-	struct hf_override existing;
+	struct hf_override_parts parts;
 
-	/* Such a request may only end an override. If it ends a hold, that hold must have an entry,
-	 * so that a misspelt target fails. An ended hold keeps its entry, so ending it twice
-	 * succeeds. */
-	if (override->action != HF_OVERRIDE_NONE || (override->hold[0] && !entry))
-		return "there is no such backend; `lbctl backends` lists them";
-	/* The backend was renamed, and the hold is still in force under the new name. */
-	if (override->hold[0] && hf_override_decode(entry, &existing) && existing.is_moved)
-		return "an edit has renamed it, and its holds with it; `lbctl overrides` lists "
-		       "them";
-	return NULL;
+	hf_override_read_parts(hf_shared_store(shared), override, &parts);
+	if (!hf_override_is_in_force(&parts.decision, hf_shared_stamp(shared, hf_now())))
+		parts.decision.action = HF_OVERRIDE_NONE;
+	return parts.decision;
 }
 
-/* Sets the override. Returns NULL on success, or an error message. */
-static const char *set_override(const struct hf_plan *plan, struct hf_health *health,
-				const struct hf_shared_state *shared,
-				const Holdfast__OverrideSet *request, struct request_effect *effect)
+/* An override can be ended after its backend has gone. A misspelt target has no entry, and an
+ * override that has ended keeps its entry, so ending it twice succeeds. */
+static bool is_known_target(const struct hf_plan *plan, const struct hf_shared_state *shared,
+			    const Holdfast__OverrideSet *request, struct hf_override o)
 {
-	struct hf_override override;
-	const char *error = parse_override(request, hf_shared_stamp(shared, hf_now()), &override);
+	const struct hf_kv_entry *own = hf_override_find_entry(hf_shared_store(shared), &o);
+
+	o.kv_kind = HF_KV_OVERRIDE;
+	return request->is_known_elsewhere || target_exists(plan, o.target, true) ||
+	       (is_end(request) && (own || hf_override_find_entry(hf_shared_store(shared), &o)));
+}
+
+/* Returns why the override must not be set, or NULL. A hold has one owner, since the first of two
+ * deployments to finish would end it for both. */
+static const char *find_refusal(const struct hf_health *health,
+				const struct hf_shared_state *shared,
+				const Holdfast__OverrideSet *request, const struct hf_override *o)
+{
+	const struct hf_override first = read_decision(shared, o);
+	const struct hf_outage outage = hf_outage_guard_check(health, o, request->evidence);
+
+	if (first.action && o->hold[0] && strcmp(first.author, o->author) != 0)
+		return hf_scratch_copy(HF_FORMAT("nothing was changed, because %s has the hold %s; "
+						 "wait until it ends, or choose another name",
+						 first.author, o->hold));
+	if (!outage.pool || request->allows_outage)
+		return NULL;
+	if (!outage.server)
+		return "nothing was changed, because no other node can take over; see `lbctl "
+		       "nodes`, or add --allow-outage";
+	return hf_scratch_copy(
+		HF_FORMAT("nothing was changed, because %s is the last working backend of pool %s; "
+			  "see `lbctl backends`, or add --allow-outage",
+			  outage.server->name, outage.pool->name));
+}
+
+/* Returns the node whose drain keeps this override in force, or "". */
+static const char *find_drained_node(const struct hf_health *health, const struct hf_override *o)
+{
+	return o->is_automatic && strcmp(o->reason, HF_DRAIN_WITH_NODE) == 0 &&
+			       hf_health_find_node_drain(health, o->author)
+		       ? o->author
+		       : "";
+}
+
+/* An undrain that has nothing else to end also ends an automatic drain, unless that belongs to a
+ * node's drain. The machine that has set it may never return. */
+static int end_override(struct hf_health *health, const struct hf_kv_store *store,
+			const struct hf_override *o, struct request_effect *effect)
+{
+	const struct hf_override automatic = hf_override_find_auto_drain(store, o->target);
+	const int err = hf_health_end_override(health, o, hf_now());
+
+	if (err || effect->displaced.action || o->action != HF_OVERRIDE_DRAIN || o->hold[0] ||
+	    !automatic.action || find_drained_node(health, &automatic)[0])
+		return err;
+	effect->displaced = automatic;
+	return hf_health_end_override(health, &automatic, hf_now());
+}
+
+/* Adds all entries that a command for this target and name may have written. */
+static void add_entries(struct request_effect *effect, const struct hf_kv_store *store,
+			struct hf_override o)
+{
+	static const uint8_t kinds[] = { HF_KV_DRAIN_OVERRIDE, HF_KV_WEIGHT_OVERRIDE,
+					 HF_KV_OVERRIDE };
+
+	for (size_t i = 0; i < sizeof(kinds); i++) {
+		o.kv_kind = kinds[i];
+		add_entry(effect, hf_override_find_entry(store, &o));
+	}
+}
+
+/* Returns 0 or a negative errno. */
+static int write_override(struct hf_health *health, const struct hf_shared_state *shared,
+			  const Holdfast__OverrideSet *request, const struct hf_override *o,
+			  struct request_effect *effect)
+{
+	const struct hf_kv_store *store = hf_shared_store(shared);
+	int err = hf_migration_move_override(health, store, o, hf_now());
+
+	effect->displaced = read_decision(shared, o);
+	if (!err)
+		err = is_end(request) ? end_override(health, store, o, effect)
+				      : hf_health_set_override(health, o, hf_now());
+	if (err)
+		return err;
+	if (!is_end(request) && hf_hold_node_of(o->target))
+		hf_outage_guard_drain_backends(health, hf_hold_node_of(o->target),
+					       request->evidence, hf_now());
+	log_override(o, is_end(request));
+	add_entries(effect, store, *o);
+	return 0;
+}
+
+/* Sets or ends the override. Returns NULL on success, or an error message. */
+static const char *change_override(const struct hf_plan *plan, struct hf_health *health,
+				   const struct hf_shared_state *shared,
+				   const Holdfast__OverrideSet *request,
+				   struct request_effect *effect)
+{
+	struct hf_override o;
+	const char *error = parse_override(request, hf_shared_stamp(shared, hf_now()), &o);
 	int err;
 
-	/* `is_known_elsewhere`: lbctl has found the backend on another node, so this node need not
-	 * have it. */
-	if (!error && !request->is_known_elsewhere &&
-	    !target_exists(plan, override.target, override.action != HF_OVERRIDE_NONE))
-		error = check_unknown_target(shared, &override);
-	if (error)
+	if (!error && !is_known_target(plan, shared, request, o))
+		error = "there is no such backend; `lbctl backends` lists them";
+	if (!error && !is_end(request))
+		error = find_refusal(health, shared, request, &o);
+	if (error || request->is_dry_run)
 		return error;
-	find_displaced(effect, plan, shared, &override);
-	err = hf_health_set_override(health, &override, hf_now());
+	err = write_override(health, shared, request, &o, effect);
 	if (err == -EINVAL)
-		return "weights are 1 to 65535";
-	if (err)
-		return "the cluster has no room for more notices; `lbctl overrides` lists "
-		       "overrides that you can end";
-	log_override(&override);
-	add_entry(effect,
-		  hf_hold_find_entry(hf_shared_store(shared), override.target, override.hold));
-	return NULL;
+		return "weights are 1 to 65535, and nodes can only be drained";
+	return err ? "the cluster has no room for more notices; `lbctl overrides` lists overrides "
+		     "that you can end"
+		   : NULL;
 }
 
 /* Returns NULL on success, or an error message. */
@@ -251,16 +293,16 @@ static const char *execute_request(const struct hf_plan *plan, struct hf_health 
 				   const Holdfast__OverrideSet *request,
 				   struct request_effect *effect)
 {
-	if (!hf_override_target_is_valid(request->target) &&
-	    !(request->hold[0] && hf_hold_node_of(request->target)))
+	if (!hf_override_target_is_valid(request->target) && !hf_hold_node_of(request->target))
 		return "the backend must be named POOL/BACKEND, or +/BACKEND for all pools";
 	if (strcmp(request->action, "activate") == 0)
 		return activate_backend(plan, health, shared, request, effect);
-	return set_override(plan, health, shared, request, effect);
+	return change_override(plan, health, shared, request, effect);
 }
 
-void hf_overrides_fill(const struct hf_plan *plan, const struct hf_shared_state *shared,
-		       const struct hf_override *override, Holdfast__OverrideState *to)
+void hf_overrides_fill(const struct hf_plan *plan, const struct hf_health *health,
+		       const struct hf_shared_state *shared, const struct hf_override *override,
+		       Holdfast__OverrideState *to)
 {
 	struct hf_stamp stamp = hf_shared_stamp(shared, hf_now());
 
@@ -271,6 +313,7 @@ void hf_overrides_fill(const struct hf_plan *plan, const struct hf_shared_state 
 	to->author = (char *) override->author;
 	to->reason = (char *) override->reason;
 	to->set_at = override->set_at;
+	to->drained_node = (char *)find_drained_node(health, override);
 	to->seconds_left =
 		override->expires.tenths
 			? (override->expires.tenths - stamp.tenths + HF_STAMPS_PER_SECOND - 1) /
@@ -290,12 +333,12 @@ bool hf_overrides_answer_set(const struct hf_plan *plan, struct hf_check_runner 
 
 	/* The override may have changed which health checks are due. */
 	hf_check_runner_reschedule(check_runner);
-	for (uint32_t i = 0; !error && i < effect.displaced_count; i++)
-		hf_overrides_fill(plan, replies->shared, &effect.displaced[i],
+	if (!error && effect.displaced.action)
+		hf_overrides_fill(plan, check_runner->health, replies->shared, &effect.displaced,
 				  HF_APPEND(&body, displaced, HF_NEW(override_state)));
-	if (!error)
+	if (!error && !request->is_dry_run)
 		return hf_defer_result(replies, body, effect.entries, effect.count, to);
-	body.error = (char *)error;
+	body.error = (char *)(error ?: "");
 	return hf_connection_send(to, HF_ANSWER(RESULT, result, &body)) == 0;
 }
 
@@ -324,8 +367,9 @@ static enum listing read_for_list(const struct hf_plan *plan, const struct hf_kv
 	return LISTED_AS_MOVED;
 }
 
-bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_shared_state *shared,
-			      uint32_t start, struct hf_connection *to)
+bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health *health,
+			      const struct hf_shared_state *shared, uint32_t start,
+			      struct hf_connection *to)
 {
 	Holdfast__Overrides body = HOLDFAST__OVERRIDES__INIT;
 	struct hf_override overrides[PAGE_ENTRIES], *next_free = overrides;
@@ -343,7 +387,7 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_shared
 		if (listing == NOT_LISTED || index++ < start)
 			continue;
 		state = HF_NEW(override_state);
-		hf_overrides_fill(plan, shared, next_free++, state);
+		hf_overrides_fill(plan, health, shared, next_free++, state);
 		if (listing == LISTED_AS_MOVED)
 			HF_APPEND(&body, moved, state);
 		else

@@ -17,7 +17,7 @@
 #include <stdlib.h>
 #include <string.h>
 
-#include "lbnode/discovery/core/predecessors.h"
+#include "lib/config/predecessors.h"
 #include "lbnode/discovery/source.h"
 
 struct hf_discovery {

@@ -10,28 +10,22 @@
 #include "lbnode/health/runner.h"
 #include "lbnode/homes/core/agents.h"
 #include "lbnode/plan/core/backends.h"
+#include "lib/base/format.h"
 #include "lib/base/log.h"
 
-static struct hf_override find_override(const struct hf_drainer *drainer,
-					const struct hf_plan_pool *pool,
-					const struct hf_backend_status *backend)
+static struct hf_override find_auto_drain(const struct hf_drainer *drainer,
+					  const struct hf_plan_pool *pool,
+					  const struct hf_backend_status *backend)
 {
-	return hf_override_find(hf_shared_store(drainer->shared), pool->config->name,
-				backend->member.name);
+	return hf_override_find_auto_drain(
+		hf_shared_store(drainer->shared),
+		HF_FORMAT("%s/%s", pool->config->name, backend->member.name));
 }
 
-/* Publishes the override, which starts or ends a drain. `ttl` is in tenths of a second; 0: no
- * expiry. */
-static void publish_drain(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
-			  const struct hf_backend_status *backend, struct hf_override o,
-			  uint32_t ttl)
+static void handle_result(const struct hf_drainer *drainer, const struct hf_override *o, int err)
 {
-	if (ttl)
-		o.expires.tenths = hf_shared_stamp(drainer->shared, hf_now()).tenths + ttl;
-	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, backend->member.name);
-	snprintf(o.author, sizeof(o.author), "%s", drainer->node);
-	if (hf_health_set_override(drainer->runner->health, &o, hf_now()) < 0)
-		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o.target);
+	if (err)
+		hf_error("can't drain or undrain backend %s; see `lbctl overrides`", o->target);
 	hf_check_runner_reschedule(drainer->runner);
 }
 
@@ -39,26 +33,26 @@ void hf_auto_drain_start(const struct hf_drainer *drainer, const struct hf_plan_
 			 const struct hf_backend_status *backend, const char *reason, uint32_t ttl)
 {
 	struct hf_override o = { .action = HF_OVERRIDE_DRAIN, .is_automatic = true };
-	const struct hf_override current = find_override(drainer, pool, backend);
+	const struct hf_override current = find_auto_drain(drainer, pool, backend);
 
+	if (current.action && !current.expires.tenths == !ttl)
+		return;
+	if (ttl)
+		o.expires.tenths = hf_shared_stamp(drainer->shared, hf_now()).tenths + ttl;
+	snprintf(o.target, sizeof(o.target), "%s/%s", pool->config->name, backend->member.name);
+	snprintf(o.author, sizeof(o.author), "%s", drainer->node);
 	snprintf(o.reason, sizeof(o.reason), "%s", reason);
-	/* Skips a backend that is already drained or disabled. An operator's holds (additional
-	 * drains with a name) are no reason to skip it, because a hold may end before this drain
-	 * does. */
-	if (!hf_backend_is_drained_or_disabled(&backend->member, &current))
-		publish_drain(drainer, pool, backend, o, ttl);
+	handle_result(drainer, &o, hf_health_set_override(drainer->runner->health, &o, hf_now()));
 }
 
-/* Ends the backend's drain only if it is an automatic one with this reason. */
 void hf_auto_drain_end(const struct hf_drainer *drainer, const struct hf_plan_pool *pool,
 		       const struct hf_backend_status *backend, const char *reason)
 {
-	struct hf_override o = find_override(drainer, pool, backend);
+	const struct hf_override o = find_auto_drain(drainer, pool, backend);
 
-	if (o.action != HF_OVERRIDE_DRAIN || !o.is_automatic || strcmp(o.reason, reason) != 0)
-		return;
-	o.action = HF_OVERRIDE_NONE;
-	publish_drain(drainer, pool, backend, o, 0);
+	if (o.action && strcmp(o.reason, reason) == 0)
+		handle_result(drainer, &o,
+			      hf_health_end_override(drainer->runner->health, &o, hf_now()));
 }
 
 /* Whether another backend of the pool is up. If not, the last backend is not drained, and serves
@@ -79,7 +73,8 @@ static void update_shutdown_drain(const struct hf_drainer *drainer, const struct
 {
 	if (!host->wants_drain)
 		hf_auto_drain_end(drainer, pool, backend, HF_DRAIN_SHUTTING_DOWN);
-	else if (has_other_backend_up(pool, backend))
+	else if (has_other_backend_up(pool, backend) &&
+		 !find_auto_drain(drainer, pool, backend).action)
 		hf_auto_drain_start(drainer, pool, backend, HF_DRAIN_SHUTTING_DOWN,
 				    HF_SHUTDOWN_DRAIN_TTL);
 }

@@ -2,8 +2,8 @@
 /* Automatic drains, which no operator has requested. A drained backend keeps its flows but gets no
  * new ones. A backend is drained automatically if it reports that it is shutting down, or if its
  * machine is also a load balancer node and that node is drained. A drain is published to all nodes
- * as an override of the backend's state (health/core/override.h). An operator's own override is
- * left unchanged. */
+ * as an override of the backend's state (health/core/override.h). It is independent of operators'
+ * own overrides. */
 #ifndef HF_LBNODE_AUTO_DRAIN_H
 #define HF_LBNODE_AUTO_DRAIN_H
 

@@ -322,7 +322,7 @@ static void supervise_lbhost(struct hf_own_backend *o)
 	}
 }
 
-/* Drains the own backend when the node starts to drain, and undrains it while the node serves. If
+/* Drains the own backend while the node drains, and undrains it while the node serves. If
  * the node leaves the cluster, it may never come back to undrain its backend, so that drain gets a
  * TTL. */
 static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_pool *pool,
@@ -334,9 +334,11 @@ static void sync_drain_with_node(struct hf_own_backend *o, const struct hf_plan_
 
 	if (!deps->readiness->draining)
 		hf_auto_drain_end(&drainer, pool, backend, HF_DRAIN_WITH_NODE);
-	else if (!o->was_node_draining)
+	else if (!deps->readiness->drain.is_leaving)
+		hf_auto_drain_start(&drainer, pool, backend, HF_DRAIN_WITH_NODE, 0);
+	else if (!o->was_node_leaving)
 		hf_auto_drain_start(&drainer, pool, backend, HF_DRAIN_WITH_NODE,
-				    deps->readiness->drain.is_leaving ? HF_SHUTDOWN_DRAIN_TTL : 0);
+				    HF_SHUTDOWN_DRAIN_TTL);
 }
 
 /* Returns whether lbhost should be left alone because the backend's address has disappeared from
@@ -400,7 +402,7 @@ void hf_own_backend_tick(struct hf_own_backend *o)
 	     pool < plan->pools + plan->config->pool_count; pool++)
 		if (find_own_member(o, pool))
 			sync_drain_with_node(o, pool, find_own_member(o, pool));
-	o->was_node_draining = deps->readiness->draining;
+	o->was_node_leaving = deps->readiness->drain.is_leaving;
 	reap_lbhost(o);
 	/* Stop here if out of memory, if this machine is no backend and has nothing to clean up, or
 	 * while its address is missing. */

@@ -47,8 +47,7 @@ struct hf_own_backend {
 	/* What is wrong with lbhost and how to fix it, as static texts; NULL: nothing is wrong. */
 	const char *problem, *remedy;
 	bool has_drained_all_vips; /* no VIP of `active_options` is needed any more */
-	/* The node was draining at the last tick. */
-	bool was_node_draining;
+	bool was_node_leaving;	   /* at the last tick */
 	bool is_detaching;	   /* `child` is `lbhost --detach`, which must not be interrupted */
 	struct hf_address address; /* address of this machine's backend */
 	struct hf_ms address_last_seen; /* when `address` was last found to be local */

@@ -10,9 +10,10 @@
  * read from disk is only a first guess after a start, and any live one outranks it.
  *
  *    kind                 class        author            ends                   on disk
- *  w override             decision     an operator       by a tombstone         yes
- *    its automatic drain  observation  a node            by its node, or 60 s   yes
- *  h hold                 decision     an operator       by a tombstone         yes
+ *  w disable              decision     an operator       by a tombstone         yes
+ *    automatic drain      observation  a node            by its node, or 60 s   yes
+ *  h drain                decision     an operator       by a tombstone         yes
+ *  W operator's weight    decision     an operator       by a tombstone         yes
  *  a preferred backend    decision     an operator, or   never                  yes; outranked if
  *                                      the next to serve                        `preempt: false`
  *  V drain of a VIP       decision     an operator       by its undrain         yes
@@ -51,10 +52,12 @@
 /* The kind of a KV entry, which is the first byte of its key. The file named beside each kind
  * describes the rest of its format. */
 enum hf_kv_kind {
-	/* An operator's override of a backend: lbnode/health/core/override.h. */
+	/* A backend's disable and automatic drain: lbnode/health/core/override.h. */
 	HF_KV_OVERRIDE = 'w',
-	/* A hold, which is an operator's drain with a name: lbnode/health/core/override.h. */
-	HF_KV_HOLD = 'h',
+	/* An operator's drain of a backend or node: lbnode/health/core/override.h. */
+	HF_KV_DRAIN_OVERRIDE = 'h',
+	/* An operator's weight of a backend: lbnode/health/core/override.h. */
+	HF_KV_WEIGHT_OVERRIDE = 'W',
 	/* Which backend of a pool is to be the active one: lbnode/health/core/active.h. */
 	HF_KV_PREFERRED_BACKEND = 'a',
 	/* An operator's request to drain one VIP: lbnode/announce/core/vip_drain.h. */
@@ -98,10 +101,10 @@ enum hf_kv_kind {
 	HF_KV_PROBES_FILTERED = 'F',
 };
 
-/* Whether entries of this kind are overrides, with or without a name. */
 static inline bool hf_kv_is_override(uint8_t kind)
 {
-	return kind == HF_KV_OVERRIDE || kind == HF_KV_HOLD;
+	return kind == HF_KV_OVERRIDE || kind == HF_KV_DRAIN_OVERRIDE ||
+	       kind == HF_KV_WEIGHT_OVERRIDE;
 }
 
 enum hf_kv_class {

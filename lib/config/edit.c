@@ -83,23 +83,40 @@ static void add_changed_pools(struct hf_config_edit *e, const struct hf_config *
 			e->changed[e->changed_count++] = pool;
 }
 
+/* Reduces e->takeovers from all predecessors to those that are another pool. */
+static void select_takeovers(struct hf_config_edit *e, uint32_t predecessor_count)
+{
+	for (uint32_t i = 0; i < predecessor_count; i++) {
+		const struct hf_predecessor pair = e->takeovers[i];
+
+		if (&e->old->pools[pair.old_pool] == e->old_pool[pair.pool])
+			continue;
+		e->takeovers[e->takeover_count++] = pair;
+		e->changed[e->changed_count++] = &e->old->pools[pair.old_pool];
+	}
+}
+
 int hf_config_edit_init(struct hf_config_edit *e, const struct hf_config *old,
 			const struct hf_config *next)
 {
 	const size_t size = sizeof(const struct hf_config_pool *);
+	uint32_t predecessor_count = 0;
 
 	*e = (struct hf_config_edit){
 		.old = old,
 		.next = next,
 		.old_pool = calloc(next->pool_count + 1, size),
-		.changed = calloc(old->pool_count + next->pool_count + 1, size),
+		.changed =
+			calloc(old->pool_count + next->pool_count + next->service_count + 1, size),
+		.takeovers = hf_predecessors_find(old, next, &predecessor_count),
 	};
-	if (!e->old_pool || !e->changed)
+	if (!e->old_pool || !e->changed || !e->takeovers)
 		return -ENOMEM;
 	for (uint32_t i = 0; i < next->pool_count; i++)
 		e->old_pool[i] = find_pool(old, next->pools[i].name) ?: find_renamed_pool(e, i);
 	add_changed_pools(e, old, next);
 	add_changed_pools(e, next, old);
+	select_takeovers(e, predecessor_count);
 	return 0;
 }
 
@@ -107,6 +124,7 @@ void hf_config_edit_free(struct hf_config_edit *e)
 {
 	free(e->old_pool);
 	free(e->changed);
+	free(e->takeovers);
 }
 
 const struct hf_config_pool *hf_config_edit_successor(const struct hf_config_edit *e,
@@ -239,6 +257,27 @@ void hf_config_edit_map_target(const struct hf_config_edit *e, const char *targe
 			in_all_pools = next->name;
 		found(context, HF_FORMAT("%s/%s", in_all_pools == next->name ? "+" : pool->name,
 					 next->name));
+	}
+}
+
+void hf_config_edit_map_takeovers(const struct hf_config_edit *e, const char *target,
+				  void (*found)(void *context, const char *next_target),
+				  void *context)
+{
+	for (uint32_t i = 0; i < e->takeover_count; i++) {
+		const struct hf_config_pool *from = &e->old->pools[e->takeovers[i].old_pool];
+		const struct hf_config_pool *to = &e->next->pools[e->takeovers[i].pool];
+		const struct hf_config_backend *old = find_target(from, target);
+		const struct hf_config_backend *next =
+			old ? find_by_address(to, &old->address) : NULL;
+
+		if (next && (target[0] != '+' || strcmp(next->name, old->name) != 0))
+			found(context, HF_FORMAT("%s/%s", to->name, next->name));
+		else if (may_be_discovered(from, target) &&
+			 hf_config_is_same_discovery(&from->discover, &to->discover))
+			found(context, HF_FORMAT("%s%s", to->name, strchr(target, '/')));
+		else if (!next)
+			map_target_through_dns(from, to, target, found, context);
 	}
 }
 

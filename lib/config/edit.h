@@ -14,15 +14,19 @@
 #ifndef HF_CONFIG_EDIT_H
 #define HF_CONFIG_EDIT_H
 
-#include "lib/config/config.h"
+#include "lib/config/predecessors.h"
 
 struct hf_config_edit {
 	const struct hf_config *old, *next;
 	/* The old pool for each of next->pools; NULL: the pool is new. */
 	const struct hf_config_pool **old_pool;
-	/* The pools of both configurations whose name or listed backends differ in the other. */
+	/* The pools of both configurations whose name or listed backends differ in the other, and
+	 * those that lose a service to another pool. */
 	const struct hf_config_pool **changed;
 	uint32_t changed_count;
+	/* The pools that take over a service from a pool that is not the same. */
+	struct hf_predecessor *takeovers;
+	uint32_t takeover_count;
 };
 
 /* Both configurations must outlive the edit. Returns 0 or -ENOMEM; free it in both cases. */
@@ -49,6 +53,12 @@ bool hf_config_edit_touches(const struct hf_config_edit *edit, const char *targe
 void hf_config_edit_map_target(const struct hf_config_edit *edit, const char *target,
 			       void (*found)(void *context, const char *next_target),
 			       void *context);
+
+/* Calls found() with each further target that names the same servers in a pool which takes over a
+ * service from theirs. */
+void hf_config_edit_map_takeovers(const struct hf_config_edit *edit, const char *target,
+				  void (*found)(void *context, const char *next_target),
+				  void *context);
 
 /* Given a target ("POOL/BACKEND") in the new configuration, returns the same backend in the old
  * one, or NULL if the backend is new. */

@@ -21,7 +21,7 @@ _lbctl() {
         --pool) complete_by "$(_lbctl_names pool)"; return ;;
         --sort) complete_by "packets bytes connections"; return ;;
         --backend) complete_by "$(_lbctl_names backend)"; return ;;
-        backend | disable | weight | activate) complete_by "$(_lbctl_names backend)"; return ;;
+        backend | disable | enable | weight | activate) complete_by "$(_lbctl_names backend)"; return ;;
         service | --service) complete_by "$(_lbctl_names service)"; return ;;
     esac
     case $word in

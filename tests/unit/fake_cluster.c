@@ -167,6 +167,14 @@ static Holdfast__Clients *count_clients(int number)
 	return &clients;
 }
 
+static bool ends_first_override(const struct fake_node *n, const Holdfast__ToNode *m)
+{
+	return m->body_case == HOLDFAST__TO_NODE__BODY_OVERRIDE && n->overrides.n_overrides &&
+	       strcmp(m->override->target, n->overrides.overrides[0]->target) == 0 &&
+	       strcmp(m->override->ends, n->overrides.overrides[0]->action) == 0 &&
+	       !m->override->hold[0];
+}
+
 static size_t answer_lbnode(int number, const Holdfast__ToNode *m, uint8_t *out)
 {
 	Holdfast__FromNode answer = HOLDFAST__FROM_NODE__INIT;
@@ -219,6 +227,8 @@ static size_t answer_lbnode(int number, const Holdfast__ToNode *m, uint8_t *out)
 	case HOLDFAST__TO_NODE__BODY_DECIDE_VIP:
 	case HOLDFAST__TO_NODE__BODY_FORGET:
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:
+		result.displaced = n->overrides.overrides;
+		result.n_displaced = ends_first_override(n, m);
 		answer.body_case = HOLDFAST__FROM_NODE__BODY_RESULT;
 		answer.result = &result;
 		break;

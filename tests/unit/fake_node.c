@@ -82,7 +82,7 @@ static void init_lbnode(struct fake_node *n, int number)
 	f->node = names[number];
 	f->version = "1.0.0";
 	f->kernel = "6.1.0";
-	f->knows_holds = true;
+	f->knows_holds = f->guards_overrides = true;
 	f->up_ms = 1000;
 	f->config_path = "/etc/holdfast/holdfast.yaml";
 	f->config = 0x1234567890abcdefULL;

@@ -45,7 +45,7 @@ static const char *const commands[] = {
 	"explain 192.0.2.7:4242 203.0.113.10:80",
 	"explain --syn 192.0.2.7:4242 203.0.113.10:80",
 	"drain backend web/be1 --by alice --reason disk",
-	"undrain backend web/be2 --by alice",
+	"enable web/be2 --by alice",
 	"undrain backend web/be1 --by alice",
 	"drain backend web/be2 --hold deploy --by bob",
 	"undrain backend web/be2 --hold deploy --by bob",

@@ -17,7 +17,7 @@
 #include <sys/param.h>
 
 #include "lbnode/discovery/core/identity.h"
-#include "lbnode/discovery/core/predecessors.h"
+#include "lib/config/predecessors.h"
 #include "lib/base/array.h"
 #include "lib/config/digest.h"
 

@@ -72,8 +72,8 @@ void hf_health_delete(struct hf_health *health);
 int hf_health_configure(struct hf_health *health, const struct hf_all_members *members,
 			struct hf_ms now);
 
-/* Adds to `members` the removed members that are known only from the KV store. Call it before
- * hf_health_configure(). Returns 0 or -ENOMEM. */
+/* Adds to `members` the removed members that are known only from the KV store, and marks
+ * the stand-ins (fallback.h). Call it before hf_health_configure(). Returns 0 or -ENOMEM. */
 int hf_health_add_removed(const struct hf_health *health, struct hf_all_members *members,
 			  struct hf_ms now);
 /* Whether the KV store announces a removed member that `members` lacks, so that
@@ -152,19 +152,18 @@ bool hf_health_keeps_failing_here(const struct hf_health *health,
 bool hf_health_disagrees_with_verdict(const struct hf_health_target *target,
 				      const struct hf_verdict *verdict, struct hf_stamp stamp);
 
-/* Timestamps an operator's override or an automatic drain, and publishes it to all nodes. Returns
+/* Set or end the override with this action, target and name on all nodes, and no other. Both return
  * 0, -EINVAL if it is malformed, or -ENOSPC if the KV store is full. */
 int hf_health_set_override(struct hf_health *health, const struct hf_override *override,
 			   struct hf_ms now);
-/* Returns the override that applies to a pool member. An operator's drain or disable has the
- * highest priority, then a hold (a named drain), then any other override. The action is
- * HF_OVERRIDE_NONE if there is none. */
+int hf_health_end_override(struct hf_health *health, const struct hf_override *override,
+			   struct hf_ms now);
+/* Returns the member's strongest override. Its action is HF_OVERRIDE_NONE if there is none. */
 struct hf_override hf_health_find_override(const struct hf_health *health, const char *pool,
 					   const struct hf_pool_member *member);
-/* Returns a hold that drains the node of this name, or NULL. The pointer is valid until the KV
- * store changes. */
-const struct hf_override *hf_health_find_node_hold(const struct hf_health *health,
-						   const char *node);
+/* Returns a drain of the node, or NULL. The pointer is valid until the KV store changes. */
+const struct hf_override *hf_health_find_node_drain(const struct hf_health *health,
+						    const char *node);
 /* The last conflict between two overrides: `winner` replaced `lost`, although the author of
  * `winner` did not know of `lost`. */
 struct hf_override_conflict {

@@ -100,6 +100,6 @@ void hf_health_delete(struct hf_health *h)
 	hf_kv_store_free(h->restored_verdicts);
 	free(h->targets);
 	free(h->pools);
-	free(h->holds.items);
+	hf_override_index_free(&h->overrides);
 	free(h);
 }

@@ -73,15 +73,28 @@ void hf_health_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, stru
 						  HF_STAMP_MS));
 }
 
-const struct hf_override *hf_health_find_node_hold(const struct hf_health *h, const char *node)
+const struct hf_override *hf_health_find_node_drain(const struct hf_health *h, const char *node)
 {
-	return hf_holds_find(&h->holds, HF_FORMAT(HF_HOLD_NODE "%s", node), 0);
+	return hf_override_index_find(&h->overrides, HF_FORMAT(HF_HOLD_NODE "%s", node), 0, NULL);
+}
+
+static const struct hf_override *find_by_name(const struct hf_health *h, const char *pool,
+					      const char *backend, uint64_t server,
+					      const struct hf_override *best)
+{
+	best = hf_override_index_find(&h->overrides, HF_FORMAT("%s/%s", pool, backend), server,
+				      best);
+	return hf_override_index_find(&h->overrides, HF_FORMAT("+/%s", backend), server, best);
 }
 
 struct hf_override hf_health_find_override(const struct hf_health *h, const char *pool,
 					   const struct hf_pool_member *member)
 {
-	return hf_holds_find_override(&h->holds, h->store, pool, member);
+	const uint64_t server = hf_backend_address_hash(&member->address);
+	const struct hf_override *found =
+		h->overrides.count ? find_by_name(h, pool, member->name, server, NULL) : NULL;
+
+	return found ? *found : (struct hf_override){ .action = HF_OVERRIDE_NONE };
 }
 
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,

@@ -12,6 +12,7 @@
  *   preferred.c           publishes the preferred backend of an active/standby pool
  *   schedule.c            when probes start and time out, and how their results count
  *   targets.c             which backends have checks, and what they retain when members change
+ *   outage_guard.c        which drains and disables are refused
  *   override_renames.c    how overrides move with servers that are renamed
  *   override_lifecycle.c  how overrides (drains, disables, weights) are created, merged and ended
  *   undrain.c             detects that a backend's drain has ended
@@ -31,8 +32,8 @@
 #define HF_LBNODE_HEALTH_INTERNAL_H
 
 #include "lbnode/health/core/health.h"
-#include "lbnode/health/core/holds.h"
 #include "lbnode/health/core/member_kv.h"
+#include "lbnode/health/core/override_index.h"
 #include "lib/config/edit.h"
 
 #define DEPARTURES_MAX 1024
@@ -64,10 +65,9 @@ struct hf_health {
 	const struct hf_kv_store *store; /* the store of `shared` */
 	/* Verdicts loaded from disk; they are not shared with other nodes. */
 	struct hf_kv_store *restored_verdicts;
-	struct hf_holds holds;
-	/* How many tombstones of ended holds (named drains) the store had at the last count. */
-	uint32_t ended_holds;
-	uint64_t latest_version; /* highest version of all overrides and holds */
+	struct hf_override_index overrides;
+	uint32_t ended_drains;	 /* tombstones of drains in the store, at the last count */
+	uint64_t latest_version; /* highest version of all overrides */
 	/* The IDs of all nodes that run checks. */
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;

@@ -1,19 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Validates overrides (an operator's drain, disable or weight for a backend), and converts them to
- * and from entries of the key-value (KV) store that all nodes replicate.
- *
- * An entry belongs to one **target**: "POOL/BACKEND", or "+/BACKEND" for all pools. A **hold**, a
- * drain with a name, has an entry of its own. An override that has ended stays as a tombstone, with
- * HF_OVERRIDE_NONE. An entry has up to three **parts**; one whose version is 0 is absent:
- *
- *     decision    what an operator has set
- *     auto_drain  a drain that a node sets by itself, as at a shutdown
- *     displaced   the decision about the machine that had this name before a configuration edit
- *
- * The body is a protobuf message. The outer message is the **effective** part, the one in force.
- * The other of the first two parts is nested in the field `behind`, and the displaced part in
- * `former`.
+ * The outer message of an entry's body is its **effective** part, the one in force. Of `decision`
+ * and `auto_drain`, the other one is nested in the field `behind`, and `displaced` in `former`.
  */
 #include "lbnode/health/core/override.h"
 
@@ -62,21 +50,26 @@ bool hf_override_text_is_valid(const char *text)
 	return strlen(text) <= HF_OVERRIDE_TEXT_MAX && !hf_text_unprintable_reason(text);
 }
 
-static bool is_valid_hold(const struct hf_override *o)
+static bool fits_its_entry(const struct hf_override *o)
 {
 	const char *node = hf_hold_node_of(o->target);
 
-	return hf_hold_name_is_valid(o->hold) && !o->is_automatic &&
-	       o->action <= HF_OVERRIDE_DRAIN &&
-	       (node ? is_printable_ascii(node) && !strchr(node, '/')
-		     : hf_override_target_is_valid(o->target));
+	if (o->kv_kind == HF_KV_DRAIN_OVERRIDE)
+		return (!o->hold[0] || hf_hold_name_is_valid(o->hold)) && !o->is_automatic &&
+		       o->action <= HF_OVERRIDE_DRAIN &&
+		       (node ? is_printable_ascii(node) && !strchr(node, '/')
+			     : hf_override_target_is_valid(o->target));
+	if (o->kv_kind == HF_KV_WEIGHT_OVERRIDE &&
+	    (o->is_automatic || hf_override_is_drain_or_disable(o)))
+		return false;
+	return !o->hold[0] && hf_override_target_is_valid(o->target);
 }
 
 bool hf_override_is_valid(const struct hf_override *o)
 {
-	return (o->hold[0] ? is_valid_hold(o) : hf_override_target_is_valid(o->target)) &&
-	       hf_override_text_is_valid(o->author) && hf_override_text_is_valid(o->reason) &&
-	       o->action >= HF_OVERRIDE_NONE && o->action <= HF_OVERRIDE_WEIGHT &&
+	return fits_its_entry(o) && hf_override_text_is_valid(o->author) &&
+	       hf_override_text_is_valid(o->reason) && o->action >= HF_OVERRIDE_NONE &&
+	       o->action <= HF_OVERRIDE_WEIGHT &&
 	       (o->action != HF_OVERRIDE_WEIGHT ||
 		(o->weight >= 1 && o->weight <= HF_MAGLEV_WEIGHT_MAX));
 }
@@ -92,58 +85,54 @@ bool hf_override_is_drain_or_disable(const struct hf_override *o)
 	return o->action == HF_OVERRIDE_DRAIN || o->action == HF_OVERRIDE_DISABLE;
 }
 
-/* An automatic drain has priority over an operator's weight: setting a weight does not mean that a
- * machine should serve while it shuts down. */
-static bool drain_beats_weight(const struct hf_override *drain, const struct hf_override *weight)
+uint8_t hf_override_kv_kind(const struct hf_override *o)
 {
-	return drain->is_automatic && hf_override_is_drain_or_disable(drain) &&
-	       weight->action == HF_OVERRIDE_WEIGHT;
+	if (o->action == HF_OVERRIDE_WEIGHT)
+		return HF_KV_WEIGHT_OVERRIDE;
+	return o->action == HF_OVERRIDE_DRAIN && !o->is_automatic ? HF_KV_DRAIN_OVERRIDE
+								  : HF_KV_OVERRIDE;
 }
 
-/* Whether `a` applies rather than `b`. Normally the newer one does. */
-bool hf_override_has_priority(const struct hf_override *a, const struct hf_override *b)
+int hf_override_rank(const struct hf_override *o)
 {
-	/* An operator's drain or disable has priority over an automatic drain. */
-	if (a->is_automatic != b->is_automatic && hf_override_is_drain_or_disable(a) &&
-	    hf_override_is_drain_or_disable(b))
-		return b->is_automatic;
-	if (drain_beats_weight(a, b) || drain_beats_weight(b, a))
-		return a->is_automatic;
-	return a->version > b->version;
+	static const int ranks[] = {
+		[HF_OVERRIDE_WEIGHT] = 1, [HF_OVERRIDE_DRAIN] = 3, [HF_OVERRIDE_DISABLE] = 4
+	};
+
+	return o->action && o->is_automatic ? 2 : ranks[o->action];
+}
+
+static const char *stored_name(const struct hf_override *o)
+{
+	return o->kv_kind == HF_KV_DRAIN_OVERRIDE && !o->hold[0] ? HF_HOLD_PLAIN : o->hold;
 }
 
 /* Returns the offset of the target in a KV key of this kind. */
 static uint16_t target_offset(uint8_t kind)
 {
-	return kind == HF_KV_HOLD ? 1 + crypto_shorthash_BYTES : 1;
+	return kind == HF_KV_DRAIN_OVERRIDE ? 1 + crypto_shorthash_BYTES : 1;
 }
 
-/* Writes the KV key, and returns its length: the kind (1 byte), a hash of the hold's name unless
- * `hold` is "", and the target. */
-static uint16_t write_override_key(uint8_t *out, const char *target, const char *hold)
+/* Returns the key's length. */
+static uint16_t write_override_key(uint8_t *out, const struct hf_override *o)
 {
 	static const unsigned char hash_key[crypto_shorthash_KEYBYTES] = "holdfast hold..";
-	size_t length = strnlen(target, HF_OVERRIDE_TARGET_MAX);
+	const size_t length = strnlen(o->target, HF_OVERRIDE_TARGET_MAX);
+	const char *name = stored_name(o);
 
-	out[0] = hold[0] ? HF_KV_HOLD : HF_KV_OVERRIDE;
-	if (hold[0])
-		crypto_shorthash(out + 1, (const unsigned char *)hold, strlen(hold), hash_key);
-	memcpy(out + target_offset(out[0]), target, length);
+	out[0] = o->kv_kind;
+	if (o->kv_kind == HF_KV_DRAIN_OVERRIDE)
+		crypto_shorthash(out + 1, (const unsigned char *)name, strlen(name), hash_key);
+	memcpy(out + target_offset(out[0]), o->target, length);
 	return target_offset(out[0]) + length;
 }
 
-const struct hf_kv_entry *hf_hold_find_entry(const struct hf_kv_store *store, const char *target,
-					     const char *hold)
+const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store,
+						 const struct hf_override *o)
 {
 	uint8_t key[HF_KV_KEY_MAX];
 
-	return hf_kv_find(store, key, write_override_key(key, target, hold));
-}
-
-const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store,
-						 const char *target)
-{
-	return hf_hold_find_entry(store, target, "");
+	return hf_kv_find(store, key, write_override_key(key, o));
 }
 
 /* Returns the part that is in force, or else the decision's tombstone. Returns NULL if there is
@@ -155,11 +144,8 @@ static const struct hf_override *find_effective_part(const struct hf_override_pa
 	const bool is_decision_current =
 		decision->action == HF_OVERRIDE_NONE || hf_override_is_in_force(decision, now);
 
-	/* A decision that has expired, and is not a tombstone yet, still supersedes an older
-	 * drain. */
 	if (hf_override_is_in_force(drain, now) &&
-	    (is_decision_current ? hf_override_has_priority(drain, decision)
-				 : drain->version > decision->version))
+	    (!is_decision_current || hf_override_rank(drain) > hf_override_rank(decision)))
 		return drain;
 	return is_decision_current && decision->version ? decision : NULL;
 }
@@ -222,7 +208,7 @@ static void encode_part(struct part_message *part, const struct hf_override *o)
 	to->set_at = o->set_at;
 	to->expires = o->expires.tenths;
 	to->automatic = o->is_automatic;
-	to->hold = (char *)o->hold;
+	to->hold = (char *)stored_name(o);
 	to->forced = o->is_forced;
 	to->server = o->server;
 	to->moved = o->is_moved;
@@ -261,7 +247,7 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 
 	if (effective)
 		encode_part(&outer, effective);
-	body->hold = (char *)any->hold;
+	body->hold = (char *)stored_name(any);
 	body->behind = list;
 	for (int i = 0; i < 2; i++) {
 		if (candidates[i] == effective || !candidates[i]->version)
@@ -278,7 +264,7 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 		return false;
 	out->entry = (struct hf_kv_entry){
 		.key = out->key,
-		.key_length = write_override_key(out->key, any->target, any->hold),
+		.key_length = write_override_key(out->key, any),
 		.body = out->body,
 		.body_length = holdfast__override__pack(body, out->body),
 		.expires = entry_expiry(parts, effective),
@@ -290,7 +276,7 @@ static bool entry_key_matches(const struct hf_kv_entry *entry, const struct hf_o
 {
 	uint8_t key[HF_KV_KEY_MAX];
 
-	return write_override_key(key, o->target, o->hold) == entry->key_length &&
+	return write_override_key(key, o) == entry->key_length &&
 	       memcmp(key, entry->key, entry->key_length) == 0;
 }
 
@@ -312,6 +298,7 @@ static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Overrid
 				   .expires = { from->expires },
 				   .set_at = from->set_at,
 				   .version = from->version,
+				   .kv_kind = entry->key[0],
 				   .replaces = from->replaces,
 				   .is_automatic = from->automatic,
 				   .is_forced = from->forced,
@@ -320,7 +307,8 @@ static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Overrid
 				   .forget_at = { from->forget_at } };
 	snprintf(o->target, sizeof(o->target), "%.*s", entry->key_length - offset,
 		 entry->key + offset);
-	snprintf(o->hold, sizeof(o->hold), "%s", from->hold);
+	if (strcmp(from->hold, HF_HOLD_PLAIN) != 0)
+		snprintf(o->hold, sizeof(o->hold), "%s", from->hold);
 	snprintf(o->author, sizeof(o->author), "%s", select_text(from->author_utf8, from->author));
 	snprintf(o->reason, sizeof(o->reason), "%s", select_text(from->reason_utf8, from->reason));
 	/* The KV store rejects entries with absurdly high versions. A part's version must not
@@ -372,69 +360,41 @@ bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_overrid
 	return is_valid && (parts->decision.version || parts->auto_drain.version);
 }
 
-/* Returns `displaced` if only that part is about the machine whose address has the hash `server`,
- * and `effective` otherwise. */
-const struct hf_override *hf_override_select(const struct hf_override *effective,
-					     const struct hf_override *displaced, uint64_t server)
+void hf_override_read_parts(const struct hf_kv_store *store, const struct hf_override *o,
+			    struct hf_override_parts *parts)
 {
-	return displaced->version && displaced->server == server && effective->server != server
-		       ? displaced
-		       : effective;
+	const struct hf_kv_entry *entry = hf_override_find_entry(store, o);
+
+	if (!entry || !hf_override_decode_parts(entry, parts))
+		memset(parts, 0, sizeof(*parts));
 }
 
-/* Reads the override of "POOL/BACKEND" into *o. Returns false if the KV store has no valid one. If
- * `server` is 0, the displaced part is not considered. */
-static bool find_override_of_target(const struct hf_kv_store *store, const char *pool,
-				    const char *backend, uint64_t server, struct hf_override *o)
+struct hf_override hf_override_find_auto_drain(const struct hf_kv_store *store, const char *target)
 {
-	char target[HF_OVERRIDE_TARGET_MAX + 1];
+	struct hf_override key = { .kv_kind = HF_KV_OVERRIDE };
 	struct hf_override_parts parts;
-	const struct hf_kv_entry *entry;
 
-	snprintf(target, sizeof(target), "%s/%s", pool, backend);
-	entry = hf_override_find_entry(store, target);
-	if (!entry || !hf_override_decode(entry, o))
-		return false;
-	if (server && server != o->server && hf_override_decode_parts(entry, &parts))
-		*o = *hf_override_select(o, &parts.displaced, server);
-	return true;
+	snprintf(key.target, sizeof(key.target), "%s", target);
+	hf_override_read_parts(store, &key, &parts);
+	return parts.auto_drain;
 }
 
-/* Returns the time of the backend's latest tombstone, or 0 if it has none. */
 struct hf_stamp hf_override_last_ended(const struct hf_kv_store *store, const char *pool,
 				       const char *backend)
 {
-	const char *const pools[] = { pool, ALL_POOLS };
 	uint64_t last = HF_STAMP_EPOCH_MS;
-	struct hf_override candidate;
+	struct hf_override key = { .hold = "" }, found;
 
-	for (int i = 0; i < 2; i++)
-		if (find_override_of_target(store, pools[i], backend, 0, &candidate) &&
-		    candidate.action == HF_OVERRIDE_NONE && candidate.set_at > last)
-			last = candidate.set_at;
-	return HF_STAMP((last - HF_STAMP_EPOCH_MS) / (1000 / HF_STAMPS_PER_SECOND));
-}
+	for (int i = 0; i < 4; i++) {
+		const struct hf_kv_entry *entry;
 
-struct hf_override hf_override_find_for_server(const struct hf_kv_store *store, const char *pool,
-					       const char *backend, uint64_t server)
-{
-	const char *const pools[] = { pool, ALL_POOLS };
-	struct hf_override best = { .action = HF_OVERRIDE_NONE }, candidate;
-
-	if (!hf_kv_has_kind(store, HF_KV_OVERRIDE))
-		return best;
-	for (int i = 0; i < 2; i++)
-		/* A withdrawn override for one pool does not cancel the one for all pools, nor the
-		 * reverse. */
-		if (find_override_of_target(store, pools[i], backend, server, &candidate) &&
-		    candidate.action != HF_OVERRIDE_NONE &&
-		    hf_override_has_priority(&candidate, &best))
-			best = candidate;
-	return best;
-}
-
-struct hf_override hf_override_find(const struct hf_kv_store *store, const char *pool,
-				    const char *backend)
-{
-	return hf_override_find_for_server(store, pool, backend, 0);
+		key.kv_kind = i & 1 ? HF_KV_OVERRIDE : HF_KV_DRAIN_OVERRIDE;
+		snprintf(key.target, sizeof(key.target), "%s/%s", i & 2 ? pool : ALL_POOLS,
+			 backend);
+		entry = hf_override_find_entry(store, &key);
+		if (entry && hf_override_decode(entry, &found) && !found.action &&
+		    found.set_at > last)
+			last = found.set_at;
+	}
+	return HF_STAMP((last - HF_STAMP_EPOCH_MS) / HF_STAMP_MS);
 }

@@ -1,15 +1,13 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /*
- * Encodes, decodes and looks up **overrides**: drains, disables and weights for backends, on top of
- * the configuration. They are entries in the key-value (KV) store that all nodes replicate;
- * override_lifecycle.c has the rules by which they change. No I/O.
+ * Encodes and decodes **overrides**: drains, disables and weights on top of the configuration. They
+ * are entries in the KV store; override_lifecycle.c has the rules by which they change. No I/O.
  *
- * An override is stored under its **target**: "POOL/BACKEND", or "+/BACKEND" for all pools that
- * have a backend of that name. If a backend has one under both, the newer applies. A new override
- * replaces its target's old one. One that has ended stays as a tombstone, with HF_OVERRIDE_NONE.
- *
- * A **hold** is a drain with a name, and has an entry of its own. So it replaces no other override,
- * and can be ended only by that name. Its target may also be "node:NAME".
+ * An override's **target** is "POOL/BACKEND", or "+/BACKEND" for all pools that have a backend of
+ * that name. A drain's may also be "node:NAME". A target's disable, its weight and each of its
+ * drains are separate entries, so that none replaces another, even across a partition. Drains
+ * differ by their name; one that has a name is a **hold**. An override that has ended stays as a
+ * tombstone, with HF_OVERRIDE_NONE.
  */
 #ifndef HF_LBNODE_HEALTH_OVERRIDE_H
 #define HF_LBNODE_HEALTH_OVERRIDE_H
@@ -39,6 +37,7 @@ struct hf_override {
 	struct hf_stamp expires; /* on the cluster's clock; 0: never */
 	uint64_t set_at;	 /* when it was created, in ms since 1970 on the cluster's clock */
 	uint64_t version;	 /* orders the overrides of one backend; 0: this struct is empty */
+	uint8_t kv_kind;	 /* the kind of its entry, which a tombstone's action can't tell */
 	/* Version of the previous override that the author knew; 1: there was none; 0: unknown. */
 	uint64_t replaces;
 	/* Hash of the address that the target stood for (hf_config_target_address_hash()), since a
@@ -50,10 +49,10 @@ struct hf_override {
 	bool is_moved;
 	/* A drain that a node has set by itself, rather than an operator. */
 	bool is_automatic;
-	bool is_forced; /* a node's hold that was set with `lbctl drain node --force` */
-	/* When an ended hold (named drain) leaves the KV store; 0: never. */
+	bool is_forced; /* a node's drain withdraws VIPs even if no other node announces them */
+	/* When an ended drain leaves the KV store; 0: never. */
 	struct hf_stamp forget_at;
-	char hold[HF_HOLD_NAME_MAX + 1]; /* the hold's name; "": not a hold */
+	char hold[HF_HOLD_NAME_MAX + 1]; /* a drain's name, or "" */
 	char target[HF_OVERRIDE_TARGET_MAX + 1];
 	char author[HF_OVERRIDE_TEXT_MAX + 1];
 	char reason[HF_OVERRIDE_TEXT_MAX + 1];
@@ -62,22 +61,21 @@ struct hf_override {
 /* All overrides in one target's KV entry, its **parts**. A part whose version is 0 is absent. */
 struct hf_override_parts {
 	/* What an operator has set, and a drain that a node has set by itself, as when the backend
-	 * shuts down. While that drain lasts, it hides an operator's weight. */
+	 * shuts down. Only the entry of a disable has the latter. */
 	struct hf_override decision, auto_drain;
 	/* The decision about the server that had this target's name before a configuration edit
 	 * (override_renames.c). The protobuf message calls it `former`. */
 	struct hf_override displaced;
 };
 
-/* Returns a part that is present, from which the target and the hold's name can be read. */
+/* Returns a part that is present, from which the entry's key can be read. */
 static inline const struct hf_override *hf_override_any_part(const struct hf_override_parts *parts)
 {
 	return parts->decision.version ? &parts->decision : &parts->auto_drain;
 }
 
-/* A KV entry, with storage for the key and body that it points to. The key is 'w' and the target;
- * for a hold, 'h', a hash of its name, and the target. The body is an Override message
- * (proto/override.proto). */
+/* A KV entry, with storage for the key and body that it points to. The key is the kind, for an
+ * operator's drain a hash of its name, and the target. The body is an Override message. */
 struct hf_override_kv_buf {
 	struct hf_kv_entry entry;
 	uint8_t key[1 + sizeof(uint64_t) + HF_OVERRIDE_TARGET_MAX];
@@ -105,31 +103,24 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 bool hf_override_decode_parts(const struct hf_kv_entry *entry, struct hf_override_parts *parts);
 bool hf_override_decode(const struct hf_kv_entry *entry, struct hf_override *override);
 
-/* Both functions return the KV entry of a target's override, or of its hold with the name `hold`;
- * or NULL. With a `hold` of "", both do the same. */
+/* Both look up the entry with the kind, target and name of `override`. Parts that it lacks get the
+ * version 0. */
 const struct hf_kv_entry *hf_override_find_entry(const struct hf_kv_store *store,
-						 const char *target);
-const struct hf_kv_entry *hf_hold_find_entry(const struct hf_kv_store *store, const char *target,
-					     const char *hold);
+						 const struct hf_override *override);
+void hf_override_read_parts(const struct hf_kv_store *store, const struct hf_override *override,
+			    struct hf_override_parts *parts);
 
-/* Whether `a` applies rather than `b`. Both must be about the same backend, and neither may be a
- * hold. */
-bool hf_override_has_priority(const struct hf_override *a, const struct hf_override *b);
+/* Returns the kind of entry to which a new override with this action belongs. */
+uint8_t hf_override_kv_kind(const struct hf_override *override);
 
-/* Selects the override for the backend whose address has the hash `server`. Returns `displaced` if
- * only that is about this server, and `effective` (the part in force) otherwise. */
-const struct hf_override *hf_override_select(const struct hf_override *effective,
-					     const struct hf_override *displaced, uint64_t server);
+/* Of a backend's overrides, one with the highest rank applies. A tombstone has 0. */
+int hf_override_rank(const struct hf_override *override);
 
-/* Both functions return the override in force for a pool's backend, ignoring holds. Its action is
- * HF_OVERRIDE_NONE if there is none. hf_override_find() goes by the backend's name alone; the other
- * also considers `server`, the hash of its address. */
-struct hf_override hf_override_find(const struct hf_kv_store *store, const char *pool,
-				    const char *backend);
-struct hf_override hf_override_find_for_server(const struct hf_kv_store *store, const char *pool,
-					       const char *backend, uint64_t server);
+/* Returns the automatic drain of a pool's backend; its action is HF_OVERRIDE_NONE if it has none.
+ */
+struct hf_override hf_override_find_auto_drain(const struct hf_kv_store *store, const char *target);
 
-/* Returns when an operator last withdrew an override of the backend, or undrained it; 0: never. */
+/* Returns when an operator last undrained or enabled the backend; 0: never. */
 struct hf_stamp hf_override_last_ended(const struct hf_kv_store *store, const char *pool,
 				       const char *backend);
 

@@ -1,11 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Creates, merges and ends **overrides**: an operator's drain, disable or weight for a backend, or
- * a **hold**, which is a drain with a name. They are entries in the key-value (KV) store that all
- * nodes replicate, where the higher version wins (lib/cluster/kv_kinds.h). One that has ended stays
- * as a tombstone, whose `action` is HF_OVERRIDE_NONE (0). hf_health_set_override() creates one.
+ * Creates, merges and ends overrides (override.h).
  *
- * The operator's `decision` shares its entry with any `auto_drain` that a node sets by itself. That
+ * An operator's disable shares its entry with any `auto_drain` that a node sets by itself. That
  * node may not know the latest decision, and so may overwrite it with an older one.
  * hf_overrides_merge() repairs this on any node that knows the later decision.
  *
@@ -14,11 +11,11 @@
  * or if the clock can be trusted. If the clock jumps, it shifts the overrides' times too.
  */
 #include <errno.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/health/core/internal.h"
-#include "lib/base/format.h"
 
 /* How much a node raises an override's version when it corrects its dates, or marks it as expired.
  * An operator's next decision raises it by HF_KV_VERSION_STEP, which is more, and so always
@@ -26,12 +23,12 @@
 #define VERSION_BUMP_REDATED 1
 #define VERSION_BUMP_EXPIRED (HF_KV_VERSION_STEP / 2)
 
-/* Deployment scripts may give each hold (named drain) a new name, and the tombstones of these must
- * not fill the KV store. If there are more than ENDED_HOLDS_MAX, those older than ENDED_HOLD_TTL
+/* Deployment scripts may give each drain a new name, and the tombstones of these must
+ * not fill the KV store. If there are more than ENDED_DRAINS_MAX, those older than ENDED_DRAIN_TTL
  * are removed after a further TOMBSTONE_GRACE. Both times are in tenths of a second. */
-#define ENDED_HOLDS_MAX 4096
-#define ENDED_HOLD_TTL	(7 * 86400 * HF_STAMPS_PER_SECOND)
-#define TOMBSTONE_GRACE (3600 * HF_STAMPS_PER_SECOND)
+#define ENDED_DRAINS_MAX 4096
+#define ENDED_DRAIN_TTL	 (7 * 86400 * HF_STAMPS_PER_SECOND)
+#define TOMBSTONE_GRACE	 (3600 * HF_STAMPS_PER_SECOND)
 
 #define CLOCK_JUMP_MS ((uint64_t)HF_CLOCK_JUMP * HF_STAMP_MS)
 
@@ -43,7 +40,7 @@ static struct hf_stamp last_change_time(const struct hf_override *o, struct hf_s
 	return HF_STAMP((MAX(o->set_at, HF_STAMP_EPOCH_MS) - HF_STAMP_EPOCH_MS) / HF_STAMP_MS);
 }
 
-/* Updates the index of holds, and makes backends whose drain has ended wait for a new health check.
+/* Updates the index, and makes backends whose drain has ended wait for a new health check.
  * Call it when the KV store has accepted an entry with these parts. Returns 0 or -ENOMEM. */
 static int on_override_changed(struct hf_health *h, const struct hf_override_parts *parts,
 			       struct hf_ms now)
@@ -53,8 +50,7 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
 		HF_STAMP(MAX(last_change_time(&parts->decision, stamp).tenths,
 			     last_change_time(&parts->auto_drain, stamp).tenths));
 	const struct hf_override *any = hf_override_any_part(parts);
-	const int err =
-		any->hold[0] ? hf_holds_update(&h->holds, h->store, any->target, any->hold) : 0;
+	const int err = hf_override_index_update(&h->overrides, h->store, any);
 
 	h->latest_version =
 		MAX(h->latest_version, MAX(parts->decision.version, parts->auto_drain.version));
@@ -99,22 +95,20 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 	return on_override_changed(h, parts, now);
 }
 
-/* Whether both overrides may apply to the same machine: their targets ("POOL/BACKEND", or
- * "+/BACKEND" for all pools) have the same backend name, or they record the same address
- * (`server`). Holds must also have the same name. */
+/* Whether both overrides are of one kind and name, and may apply to the same machine: their
+ * targets have the same backend name, or they record the same address. */
 static bool may_affect_same_server(const struct hf_override *a, const struct hf_override *b)
 {
 	const char *backend_a = strchr(a->target, '/'), *backend_b = strchr(b->target, '/');
 
-	return strcmp(a->hold, b->hold) == 0 &&
+	return a->kv_kind == b->kv_kind && strcmp(a->hold, b->hold) == 0 &&
 	       (strcmp(backend_a ?: a->target, backend_b ?: b->target) == 0 ||
 		(a->server && a->server == b->server));
 }
 
-static uint64_t stored_version(const struct hf_kv_store *store, const char *target,
-			       const char *hold)
+static uint64_t stored_version(const struct hf_kv_store *store, const struct hf_override *o)
 {
-	const struct hf_kv_entry *entry = hf_hold_find_entry(store, target, hold);
+	const struct hf_kv_entry *entry = hf_override_find_entry(store, o);
 
 	return entry ? entry->version : 0;
 }
@@ -123,12 +117,15 @@ static uint64_t stored_version(const struct hf_kv_store *store, const char *targ
 static uint64_t find_version_to_supersede(const struct hf_health *h, const struct hf_override *o)
 {
 	const char *backend = strchr(o->target, '/');
-	uint64_t last = stored_version(h->store, o->target, o->hold);
+	uint64_t last = stored_version(h->store, o);
+	struct hf_override in_all_pools = *o;
 	struct hf_override_parts parts;
 	const struct hf_kv_entry *entry;
 
-	if (backend)
-		last = MAX(last, stored_version(h->store, HF_FORMAT("+%s", backend), o->hold));
+	if (backend) {
+		snprintf(in_all_pools.target, sizeof(in_all_pools.target), "+%s", backend);
+		last = MAX(last, stored_version(h->store, &in_all_pools));
+	}
 	/* A version is normally the time of creation, so `o` supersedes older entries anyway. The
 	 * whole store is searched only if some version lies in the future, or if `o` is for all
 	 * pools. */
@@ -142,46 +139,68 @@ static uint64_t find_version_to_supersede(const struct hf_health *h, const struc
 	return last;
 }
 
-/* Dates a new override, adds it to its target's entry, and publishes that. Returns 0 or a negative
- * errno. */
+static bool outlasts(const struct hf_override *a, const struct hf_override *b)
+{
+	return !a->expires.tenths || (b->expires.tenths && a->expires.tenths >= b->expires.tenths);
+}
+
+/* A drain or disable that is set again keeps its start, so that flows get no more time. Another
+ * author can only prolong it, and a repetition without a reason keeps the first one. */
+static void merge_repetition(struct hf_override *next, const struct hf_override *first)
+{
+	const bool is_same_author = strcmp(next->author, first->author) == 0;
+	const bool keeps_first = !is_same_author && outlasts(first, next);
+
+	next->set_at = first->set_at;
+	next->is_forced |= first->is_forced;
+	if (keeps_first) {
+		next->expires = first->expires;
+		memcpy(next->author, first->author, sizeof(next->author));
+	}
+	if (keeps_first || (is_same_author && !next->reason[0]))
+		memcpy(next->reason, first->reason, sizeof(next->reason));
+}
+
+/* Dates an override or a tombstone, and publishes it in its entry. */
+static int put_override(struct hf_health *h, struct hf_override o, struct hf_ms now)
+{
+	struct hf_override_parts parts;
+	struct hf_override *part = o.is_automatic ? &parts.auto_drain : &parts.decision;
+
+	if (!hf_override_is_valid(&o))
+		return -EINVAL;
+	hf_override_read_parts(h->store, &o, &parts);
+	o.server = h->members ? hf_config_target_address_hash(h->members->config, o.target) : 0;
+	o.is_moved = false;
+	o.set_at = hf_shared_version_now(h->shared, now);
+	o.version = hf_kv_version_after(find_version_to_supersede(h, &o), o.set_at);
+	o.replaces = MAX(parts.decision.version, 1);
+	if (hf_override_is_drain_or_disable(&o) && o.action == part->action && !o.is_automatic &&
+	    hf_override_is_in_force(part, hf_shared_stamp(h->shared, now)))
+		merge_repetition(&o, part);
+	*part = o;
+	return hf_overrides_publish(h, &parts, hf_override_find_entry(h->store, &o),
+				    hf_shared_self_id(h->shared), now);
+}
+
 int hf_health_set_override(struct hf_health *h, const struct hf_override *override,
 			   struct hf_ms now)
 {
-	struct hf_override_parts parts;
-	struct hf_override dated = *override;
-	const struct hf_kv_entry *old;
+	struct hf_override o = *override;
 
-	if (!hf_override_is_valid(override))
-		return -EINVAL;
-	old = hf_hold_find_entry(h->store, dated.target, dated.hold);
-	if (!old || !hf_override_decode_parts(old, &parts))
-		memset(&parts, 0, sizeof(parts));
-	dated.server =
-		h->members ? hf_config_target_address_hash(h->members->config, dated.target) : 0;
-	dated.is_moved = false;
-	dated.set_at = hf_shared_version_now(h->shared, now);
-	dated.version = hf_kv_version_after(find_version_to_supersede(h, &dated), dated.set_at);
-	/* Setting a hold that is already in force keeps its start time, so the backend's flows get
-	 * no extra drain time. */
-	if (dated.hold[0] && dated.action &&
-	    hf_override_is_in_force(&parts.decision, hf_shared_stamp(h->shared, now))) {
-		dated.set_at = parts.decision.set_at;
-		dated.is_forced |= parts.decision.is_forced;
-	}
-	/* Record which decision the author knew, so that conflicts can be detected; 1 means
-	 * none. */
-	dated.replaces = MAX(parts.decision.version, 1);
-	/* An operator's weight leaves an automatic drain in place; any other decision ends it.
-	 * `displaced` is about the machine that had this name before a configuration edit, and
-	 * always stays. */
-	if (dated.is_automatic)
-		parts.auto_drain = dated;
-	else if (dated.action == HF_OVERRIDE_WEIGHT)
-		parts.decision = dated;
-	else
-		parts = (struct hf_override_parts){ .decision = dated,
-						    .displaced = parts.displaced };
-	return hf_overrides_publish(h, &parts, old, hf_shared_self_id(h->shared), now);
+	o.kv_kind = hf_override_kv_kind(override);
+	return o.action ? put_override(h, o, now) : -EINVAL;
+}
+
+int hf_health_end_override(struct hf_health *h, const struct hf_override *override,
+			   struct hf_ms now)
+{
+	struct hf_override tombstone = *override;
+
+	tombstone.kv_kind = hf_override_kv_kind(override);
+	tombstone.action = HF_OVERRIDE_NONE;
+	tombstone.expires.tenths = 0;
+	return put_override(h, tombstone, now);
 }
 
 /* Whether the entry would be encoded differently at `stamp`: another part is in force, or the entry
@@ -312,20 +331,21 @@ static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_ch
 	return true;
 }
 
-/* Whether this is a hold's tombstone whose removal is not scheduled yet. */
-static bool is_ended_hold(const struct hf_override *o)
+/* Whether this is a drain's tombstone whose removal is not scheduled yet. */
+static bool is_ended_drain(const struct hf_override *o)
 {
-	return o->hold[0] && o->action == HF_OVERRIDE_NONE && !o->forget_at.tenths;
+	return o->kv_kind == HF_KV_DRAIN_OVERRIDE && o->action == HF_OVERRIDE_NONE &&
+	       !o->forget_at.tenths;
 }
 
-/* Schedules the removal of a hold's tombstone if that is old enough, and returns whether it did.
+/* Schedules the removal of a drain's tombstone if that is old enough, and returns whether it did.
  * The tombstone stays for TOMBSTONE_GRACE, so that this change reaches all nodes. */
 static bool schedule_tombstone_removal(struct hf_override *o,
 				       const struct clock_change *clock_change)
 {
-	if (!is_ended_hold(o) || !clock_change->is_clock_trusted ||
+	if (!is_ended_drain(o) || !clock_change->is_clock_trusted ||
 	    hf_stamp_age(last_change_time(o, clock_change->to), clock_change->to).tenths <
-		    ENDED_HOLD_TTL)
+		    ENDED_DRAIN_TTL)
 		return false;
 	o->forget_at.tenths = clock_change->to.tenths + TOMBSTONE_GRACE;
 	o->version += VERSION_BUMP_REDATED;
@@ -340,7 +360,7 @@ static void review_overrides(struct hf_health *h, const struct clock_change *clo
 		clock_change->is_jump ? adjust_for_jump : adjust_for_elapsed_time;
 	struct hf_override_parts parts;
 	const struct hf_kv_entry *entry;
-	uint32_t ended_holds = 0;
+	uint32_t ended_drains = 0;
 
 	/* Replacing an entry is safe here: it keeps its position in the iteration. */
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));) {
@@ -351,14 +371,14 @@ static void review_overrides(struct hf_health *h, const struct clock_change *clo
 		has_changed = adjust(&parts.decision, clock_change);
 		has_changed |= adjust(&parts.auto_drain, clock_change);
 		has_changed |= adjust(&parts.displaced, clock_change);
-		if (h->ended_holds > ENDED_HOLDS_MAX)
+		if (h->ended_drains > ENDED_DRAINS_MAX)
 			has_changed |= schedule_tombstone_removal(&parts.decision, clock_change);
-		ended_holds += is_ended_hold(&parts.decision);
+		ended_drains += is_ended_drain(&parts.decision);
 		if (has_changed || needs_reencoding(entry, &parts, clock_change->to))
 			hf_overrides_publish(h, &parts, entry, entry->author, now);
 	}
 	h->overrides_reviewed_at = clock_change->to;
-	h->ended_holds = ended_holds;
+	h->ended_drains = ended_drains;
 }
 
 void hf_overrides_tick(struct hf_health *h, struct hf_ms now)

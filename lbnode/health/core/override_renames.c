@@ -11,6 +11,7 @@
  *  - The original stays in force for nodes that have not loaded the edit, marked `is_moved`.
  *  - If another server gets the old name, the original becomes the entry's `displaced` part. That
  *    applies only to its own server, and is restored if a rollback brings that server back.
+ *  - A drain or disable in force is also copied into a pool that takes over its pool's services.
  *
  * Each node does this when it loads the edit, which may be days after the others. So all steps are
  * idempotent, and none overrules a later decision. A rollback is an edit like any other.
@@ -54,10 +55,7 @@ static struct hf_override *read_matching_part(const struct hf_kv_store *store,
 					      const struct hf_override *pattern,
 					      struct hf_override_parts *parts)
 {
-	const struct hf_kv_entry *entry = hf_hold_find_entry(store, pattern->target, pattern->hold);
-
-	if (!entry || !hf_override_decode_parts(entry, parts))
-		memset(parts, 0, sizeof(*parts));
+	hf_override_read_parts(store, pattern, parts);
 	return pattern->is_automatic ? &parts->auto_drain : &parts->decision;
 }
 
@@ -116,6 +114,19 @@ static void copy_to_target(void *context, const char *target)
 		add_update(r, &update);
 }
 
+/* Called for each target of the original's server in a pool that takes over a service. That pool's
+ * own override stays if it is in force. */
+static void copy_to_successor(void *context, const char *target)
+{
+	struct rename_context *r = context;
+	struct hf_override own = *r->original;
+	struct hf_override_parts parts;
+
+	snprintf(own.target, sizeof(own.target), "%s", target);
+	if (!read_matching_part(r->health->store, &own, &parts)->action)
+		copy_to_target(r, target);
+}
+
 /* Whether an override whose target named no backend before the edit is meant for `server`, which
  * gets that target now. */
 static bool is_meant_for_new_server(const struct rename_context *r, const struct hf_override *o,
@@ -163,6 +174,8 @@ static void plan_updates(struct rename_context *r, const struct hf_override *o,
 	r->server_keeps_target = !old_server && is_meant_for_new_server(r, o, new_server);
 	/* Plans the copies, and finds out whether the server keeps its target. */
 	hf_config_edit_map_target(r->edit, o->target, copy_to_target, r);
+	if (hf_override_is_drain_or_disable(o))
+		hf_config_edit_map_takeovers(r->edit, o->target, copy_to_successor, r);
 	/* Another server gets the old name, and must not inherit the override. */
 	if (new_server && !r->server_keeps_target)
 		update.override = override_for_new_server(r, o, displaced, new_server);
@@ -214,6 +227,7 @@ static void save_displaced(const struct rename_context *r, const struct override
 	 * has no override. */
 	parts->displaced.version = parts->decision.version ?: 1;
 	parts->displaced.server = old_server;
+	parts->displaced.kv_kind = o->kv_kind;
 	memcpy(parts->displaced.hold, o->hold, sizeof(o->hold));
 }
 
@@ -222,7 +236,7 @@ static int publish_update(const struct rename_context *r, const struct override_
 {
 	struct hf_health *h = r->health;
 	const struct hf_override *o = &update->override;
-	const struct hf_kv_entry *old_entry = hf_hold_find_entry(h->store, o->target, o->hold);
+	const struct hf_kv_entry *old_entry = hf_override_find_entry(h->store, o);
 	struct hf_override_parts parts;
 	struct hf_override *current = read_matching_part(h->store, o, &parts);
 	const uint64_t version = MAX(current->version, o->version) + 1;

@@ -208,9 +208,9 @@ static void a_stored_verdict_deposes_nobody(void)
 
 static void an_override_that_was_replaced_stays_away(void)
 {
-	command_override(a, 0, HF_OVERRIDE_DISABLE, 0);
+	command_override(a, SUBJECT(0, HF_OVERRIDE_DISABLE), 0, false);
 	switch_off(b);
-	command_override(a, 0, HF_OVERRIDE_WEIGHT, 5);
+	command_override(a, SUBJECT(0, HF_OVERRIDE_DISABLE), 5, false);
 	wait_s(8);
 	skip_time(100 * DAY);
 	boot_and_wait(b);
@@ -219,7 +219,7 @@ static void an_override_that_was_replaced_stays_away(void)
 
 static void a_reboot_keeps_a_weight(void)
 {
-	command_override(a, 1, HF_OVERRIDE_WEIGHT, 0);
+	command_override(a, SUBJECT(1, HF_OVERRIDE_WEIGHT), 0, false);
 	node_shut_down(b);
 	expect_action(a, 1, HF_OVERRIDE_DRAIN);
 	boot_and_wait(b);
@@ -228,7 +228,7 @@ static void a_reboot_keeps_a_weight(void)
 
 static void boot_before_the_switch(int32_t error)
 {
-	command_override(a, 2, HF_OVERRIDE_DISABLE, 3600);
+	command_override(a, SUBJECT(2, HF_OVERRIDE_DISABLE), 3600, false);
 	b->clock_error = error;
 	EACH_NODE (n) {
 		node_cut_power(n);

@@ -11,7 +11,7 @@ static void add_decisions(struct decisions *to, const struct decisions *more)
 		to->has[i] |= more->has[i];
 }
 
-static struct decision *record_decision(uint32_t subject)
+struct decision *record_decision(uint32_t subject)
 {
 	struct decision *d = &world.decision[world.decision_count++];
 
@@ -28,57 +28,18 @@ static void learn_decision(struct node *n, const struct decision *d)
 	n->saved.known.has[d - world.decision] = true;
 }
 
-/* Hands a notice that a node has just made to all that lbctl reaches. `d` may be NULL. Only a node
- * that knows a backend by the same name can carry a decision about it through an edit. */
-static void spread(struct node *at, const struct hf_kv_entry *made, struct decision *d)
+/* Only a node that knows a backend by the same name can carry a decision about it through an
+ * edit. */
+void spread(struct node *at, const struct hf_kv_entry *made, struct decision *d)
 {
 	EACH_ASKED (n, at) {
-		if (n != at)
+		if (hf_kv_find(store_of(n->health), made->key, made->key_length) != made)
 			hf_shared_merge(shared_of(n->health), made, 1, now_at(n));
 		if (d)
 			learn_decision(n, d);
 		if (node_flush(n) && d && (n->text == at->text || !names_backend(d)))
 			d->is_binding = true;
 	}
-}
-
-/* The override's reason is the number of its decision. */
-static void post_override(struct node *at, struct decision *d)
-{
-	struct hf_override *o = &d->override;
-
-	snprintf(o->reason, sizeof(o->reason), "%td", d - world.decision);
-	d->replaces = at->saved.known;
-	hf_health_set_override(at->health, o, now_at(at));
-	spread(at, hf_hold_find_entry(store_of(at->health), o->target, o->hold), d);
-	sim_note(world.sim, "%s: decision %s: %s %s %s for %u s", at->host->name, o->reason,
-		 hf_override_action_name(o->action), o->target, o->hold, d->seconds);
-}
-
-void command_override(struct node *at, uint32_t backend, enum hf_override_action action,
-		      uint32_t seconds)
-{
-	struct decision *d = record_decision(backend);
-	struct hf_override *o = &d->override;
-
-	*o = (struct hf_override){ action, .weight = 1 + draw(99) };
-	write_target(at->layout, backend, o->target);
-	if (seconds && action != HF_OVERRIDE_NONE)
-		o->expires.tenths = hf_shared_stamp(shared_of(at->health), now_at(at)).tenths +
-				    seconds * SECOND;
-	d->seconds = seconds;
-	post_override(at, d);
-}
-
-void command_hold(struct node *at, enum subject subject, bool drains)
-{
-	struct decision *d = record_decision(subject);
-
-	d->override = (struct hf_override){ drains ? HF_OVERRIDE_DRAIN : HF_OVERRIDE_NONE,
-					    .hold = "deploy", .target = HF_HOLD_NODE HELD_NODE };
-	if (subject == BACKEND_HOLD)
-		write_target(at->layout, HELD_BACKEND, d->override.target);
-	post_override(at, d);
 }
 
 void command_drain_vip(struct node *at, bool drains)

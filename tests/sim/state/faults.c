@@ -45,12 +45,22 @@ static void draw_routine_work(struct node *n)
 		reload_one_by_one(draw(3) * 400);
 }
 
+static void draw_override(struct node *n, uint32_t subject, uint32_t seconds)
+{
+	if (draw(3))
+		command_override(n, subject, seconds, !draw(8));
+	else
+		command_end_override(n, subject);
+}
+
 static void draw_command(struct node *n)
 {
 	static const uint32_t seconds[] = { 0, 0, 5, 20, LONG_S };
 
 	switch (draw(18)) {
 	case 0:
+		command_apply(n, 0);
+		return;
 	case 1:
 		command_apply(n, 0);
 		return;
@@ -68,7 +78,7 @@ static void draw_command(struct node *n)
 		return;
 	case 6:
 	case 7:
-		command_hold(n, draw(2) ? BACKEND_HOLD : NODE_HOLD, draw(2));
+		draw_override(n, BACKEND_HOLD + draw(3), 0);
 		return;
 	case 8:
 		command_drain_vip(n, draw(2));
@@ -77,8 +87,7 @@ static void draw_command(struct node *n)
 		draw_routine_work(n);
 		return;
 	default:
-		command_override(n, draw(WEB_BACKENDS), draw(HF_OVERRIDE_WEIGHT + 1),
-				 seconds[draw(5)]);
+		draw_override(n, draw(BACKEND_HOLD), seconds[draw(5)]);
 	}
 }
 

@@ -150,7 +150,7 @@ static void note_event(void *node, enum hf_rollout_event event)
 	sim_note(world.sim, "%s: event %d", ((struct node *)node)->host->name, event);
 }
 
-static void weigh(struct node *n)
+void node_weigh(struct node *n)
 {
 	n->has_changed = false;
 	hf_health_compute_weights(n->health, n->layout->members, 0, n->planned, now_at(n));
@@ -167,7 +167,7 @@ static struct hf_text_digest put_in_force(struct node *n, struct file file)
 	n->layout = layout_new(file.text);
 	hf_health_configure(n->health, n->layout->members, now_at(n));
 	layout_delete(former);
-	weigh(n);
+	node_weigh(n);
 	n->is_dirty = true;
 	n->saved.in_force = file;
 	n->saved.rejected *= find_edit(file, n->file) != 0;
@@ -220,7 +220,7 @@ void node_boot(struct node *n)
 	sim_start(world.sim, n->host->index);
 	n->saved = n->disk;
 	n->has_news = n->has_changed = true;
-	n->has_had_clients = n->is_draining = false;
+	n->has_had_clients = n->is_leaving = false;
 	n->checker_count = n->fetched_at = n->ready_at = 0;
 	memset(n->answer_at, 0, sizeof(n->answer_at));
 	if (n->rollback_file.text)
@@ -246,23 +246,23 @@ void node_cut_power(struct node *n)
 /* The first nodes are web's backends, too, and drain those with themselves. */
 static void follow_drain(struct node *n)
 {
-	const uint32_t backend = n->host->index;
-	struct hf_override drain = { .is_automatic = true, .reason = HF_DRAIN_WITH_NODE };
+	const bool is_drained = hf_health_find_node_drain(n->health, n->host->name);
+	struct hf_override drain = { HF_OVERRIDE_DRAIN, .is_automatic = true,
+				     .reason = HF_DRAIN_WITH_NODE };
 	struct hf_override own;
 
-	if (backend >= WEB_BACKENDS)
+	if (n->host->index >= WEB_BACKENDS)
 		return;
-	own = hf_override_find(store_of(n->health), n->layout->pools[0].name,
-			       n->layout->names[backend]);
-	if (n->is_draining ? hf_override_is_drain_or_disable(&own) : !own.is_automatic)
-		return;
-	write_target(n->layout, backend, drain.target);
-	if (n->is_draining) {
-		drain.action = HF_OVERRIDE_DRAIN;
+	write_target(n->layout, n->host->index, drain.target);
+	own = hf_override_find_auto_drain(store_of(n->health), drain.target);
+	if (!is_drained && n->is_leaving)
 		drain.expires.tenths =
 			hf_shared_stamp(shared_of(n->health), now_at(n)).tenths + 60 * SECOND;
-	}
-	hf_health_set_override(n->health, &drain, now_at(n));
+	if (!is_drained && !n->is_leaving && own.action)
+		hf_health_end_override(n->health, &drain, now_at(n));
+	else if ((is_drained || n->is_leaving) &&
+		 !(own.action && !own.expires.tenths == is_drained))
+		hf_health_set_override(n->health, &drain, now_at(n));
 }
 
 void node_shut_down(struct node *n)
@@ -270,7 +270,7 @@ void node_shut_down(struct node *n)
 	if (!is_up(n))
 		return;
 	sim_note(world.sim, "%s: shuts down", n->host->name);
-	n->is_draining = true;
+	n->is_leaving = true;
 	run_for(1000);
 	node_flush(n);
 	node_cut_power(n);
@@ -423,7 +423,7 @@ static void plan(struct node *n)
 	const struct hf_config_pool *db = &n->layout->pools[1];
 
 	if (n->has_changed)
-		weigh(n);
+		node_weigh(n);
 	follow_drain(n);
 	n->has_had_clients |= is_synced && world.has_clients && !n->is_unplugged;
 	if (!is_synced)

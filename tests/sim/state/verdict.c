@@ -19,8 +19,8 @@ void expect_text(const struct node *n, uint64_t text)
 void expect_action(const struct node *n, uint32_t backend, enum hf_override_action action)
 {
 	const enum hf_override_action found =
-		hf_override_find(store_of(n->health), n->layout->pools[0].name,
-				 n->layout->names[backend])
+		hf_health_find_override(n->health, n->layout->pools[0].name,
+					&n->usable[backend].member)
 			.action;
 
 	if (found != action)
@@ -69,34 +69,48 @@ static const struct decision *find_vip_drain(const struct node *n)
 /* Returns the decision that the node has, under the names of its own text. */
 static const struct decision *find_decision(const struct node *n, uint32_t subject)
 {
-	char target[HF_OVERRIDE_TARGET_MAX + 1] = HF_HOLD_NODE HELD_NODE;
-	const struct hf_kv_entry *notice;
 	struct hf_override_parts parts;
+	struct hf_override o;
 
 	if (subject == VIP_DRAIN)
 		return find_vip_drain(n);
-	if (subject != NODE_HOLD)
-		write_target(n->layout, subject == BACKEND_HOLD ? HELD_BACKEND : subject, target);
-	notice = hf_hold_find_entry(store_of(n->health), target,
-				    subject < WEB_BACKENDS ? "" : "deploy");
-	if (!notice || !hf_override_decode_parts(notice, &parts) || !parts.decision.version)
-		return &world.decision[subject];
-	return &world.decision[atoi(parts.decision.reason)];
+	o = override_of_subject(n, subject);
+	hf_override_read_parts(store_of(n->health), &o, &parts);
+	return &world.decision[parts.decision.version ? (uint32_t)atoi(parts.decision.reason)
+						      : subject];
 }
 
-static void expect_effect(const struct node *n, const struct decision *d)
+/* By the record, and not by what the node has made of it. */
+static bool is_in_force(const struct node *n, uint32_t subject)
 {
-	const bool has_ended = d->seconds && d->seconds <= SHORT_S;
-	const bool drains = d->override.action == HF_OVERRIDE_DRAIN;
+	const struct decision *d = find_decision(n, subject);
 
-	if (d->subject < WEB_BACKENDS)
-		expect_action(n, d->subject, has_ended ? HF_OVERRIDE_NONE : d->override.action);
-	if ((d->subject == BACKEND_HOLD &&
-	     (drains ? !hf_backend_is_out_of_service(&n->usable[HELD_BACKEND])
-		     : n->usable[HELD_BACKEND].override.hold[0])) ||
-	    (d->subject == NODE_HOLD && drains == !hf_health_find_node_hold(n->health, HELD_NODE)))
-		sim_break(world.sim, "%s does not follow decision %td", n->host->name,
-			  d - world.decision);
+	return d->override.action && !d->is_end && (!d->seconds || d->seconds > SHORT_S);
+}
+
+/* Each override has its effect, whatever has become of the others. */
+static void expect_effects(const struct node *n)
+{
+	const bool is_node_drained = is_in_force(n, NODE_HOLD) || is_in_force(n, NODE_DRAIN);
+
+	if (is_node_drained == !hf_health_find_node_drain(n->health, HELD_NODE))
+		sim_break(world.sim, "%s is wrong about the drain of a node", n->host->name);
+	for (uint32_t b = 0; b < WEB_BACKENDS; b++) {
+		const uint32_t weight = SUBJECT(b, HF_OVERRIDE_WEIGHT);
+
+		if (is_in_force(n, SUBJECT(b, HF_OVERRIDE_DISABLE)))
+			expect_action(n, b, HF_OVERRIDE_DISABLE);
+		else if (is_in_force(n, SUBJECT(b, HF_OVERRIDE_DRAIN)) ||
+			 (b == HELD_BACKEND && is_in_force(n, BACKEND_HOLD)) ||
+			 (b == HELD_INDEX && is_node_drained))
+			expect_action(n, b, HF_OVERRIDE_DRAIN);
+		else if (n->usable[b].full_weight !=
+				 (is_in_force(n, weight) ? find_decision(n, weight)->override.weight
+							 : 100) ||
+			 hf_backend_is_out_of_service(&n->usable[b]))
+			sim_break(world.sim, "%s has a wrong weight for backend %u", n->host->name,
+				  b);
+	}
 }
 
 static void judge_subject(uint32_t subject)
@@ -110,7 +124,7 @@ static void judge_subject(uint32_t subject)
 	EACH_NODE (n) {
 		if (find_decision(n, subject) != d)
 			sim_break(world.sim, "nodes differ on subject %u", subject);
-		expect_effect(n, d);
+		expect_effects(n);
 	}
 }
 

@@ -24,10 +24,13 @@
 #define WEB_BACKENDS 3
 #define BACKENDS     (WEB_BACKENDS + 2)
 
-/* What decisions are about, after the overrides of web's backends. */
-enum subject { BACKEND_HOLD = WEB_BACKENDS, NODE_HOLD, VIP_DRAIN, CONFIG };
+/* What decisions are about, after the drain, the disable and the weight of each of web's backends.
+ */
+#define SUBJECT(backend, action) (3 * (backend) + (action)-HF_OVERRIDE_DRAIN)
+enum subject { BACKEND_HOLD = 3 * WEB_BACKENDS, NODE_HOLD, NODE_DRAIN, VIP_DRAIN, CONFIG };
 #define HELD_BACKEND 2
 #define HELD_NODE    "n1"
+#define HELD_INDEX   1 /* of that node, and of the backend that it is */
 
 #define SECOND HF_STAMPS_PER_SECOND
 #define DAY    (86400 * SECOND)
@@ -40,7 +43,8 @@ struct decision {
 	uint32_t subject;
 	uint64_t text;	 /* of the configuration */
 	uint64_t undone; /* of a rollback: the text that it takes back, and all that it replaces */
-	struct hf_override override; /* of a backend */
+	struct hf_override override;
+	bool is_end; /* of that override */
 	struct hf_vip_drain vip_drain;
 	uint32_t seconds;	   /* that this lasts; 0: for ever */
 	bool is_binding;	   /* its command has promised that it stays */
@@ -108,7 +112,7 @@ struct node {
 	struct layout *layout; /* of `text` */
 	struct hf_rollout rollout;
 	struct kept saved; /* without its board, which is health's */
-	bool is_dirty, has_news, has_changed, has_had_clients, is_draining;
+	bool is_dirty, has_news, has_changed, has_had_clients, is_leaving;
 	uint64_t text; /* saved.in_force.text */
 	struct hf_shared_digest fetched;
 	int64_t answer_at[BACKENDS], fetched_at, ready_at, staged_at; /* ms; 0: none */
@@ -174,6 +178,8 @@ void node_boot(struct node *n);
 void node_cut_power(struct node *n);
 void node_shut_down(struct node *n);
 void node_tick(struct node *n);
+/* Computes the states and weights of its backends. */
+void node_weigh(struct node *n);
 /* Waits for the disk. Returns whether all is on it. */
 bool node_flush(struct node *n);
 /* Returns false if it refuses. `staged`: the text that the request brings, or 0. */
@@ -184,14 +190,22 @@ bool has_stored(const struct hf_journal *journal, uint64_t text);
 /* Returns the index of db's active backend on this node, or BACKENDS. */
 uint32_t node_active(const struct node *n);
 
-/* commands.c: as lbctl does them on that node. */
-void command_override(struct node *at, uint32_t backend, enum hf_override_action action,
-		      uint32_t seconds);
-/* `subject` is BACKEND_HOLD or NODE_HOLD. */
-void command_hold(struct node *at, enum subject subject, bool drains);
+/* override_commands.c: as lbctl does them on that node. */
+/* Returns the override that a subject stands for, under the names of the node's text. */
+struct hf_override override_of_subject(const struct node *n, uint32_t subject);
+/* Sets the subject's override, unless the guard refuses. `seconds` may be 0. */
+void command_override(struct node *at, uint32_t subject, uint32_t seconds, bool allows_outage);
+void command_end_override(struct node *at, uint32_t subject);
+
+/* commands.c: the same for other commands. */
 void command_drain_vip(struct node *at, bool drains);
 /* Returns false if it refuses. */
 bool command_activate(struct node *at, uint32_t server);
+
+/* commands.c, for the other commands. */
+struct decision *record_decision(uint32_t subject);
+/* Hands an entry that a node has just made to all that lbctl reaches from `at`. `d` may be NULL. */
+void spread(struct node *at, const struct hf_kv_entry *made, struct decision *d);
 
 /* commands.c, for config_commands.c: records that all nodes which `at` can ask have got a text. */
 struct decision *decide_text(const struct node *at, uint64_t text, const char *command,

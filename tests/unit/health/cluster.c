@@ -313,6 +313,13 @@ void node_override(int node, const char *target, struct hf_override override)
 	send_notices(node);
 }
 
+void node_end_override(int node, const char *target, struct hf_override override)
+{
+	snprintf(override.target, sizeof(override.target), "%s", target);
+	assert_int_equal(hf_health_end_override(nodes[node].health, &override, now), 0);
+	send_notices(node);
+}
+
 const struct hf_backend_status *node_backend(int node, const char *name)
 {
 	struct node *n = &nodes[node];

@@ -44,6 +44,7 @@ void node_restart(int node);
 struct hf_health *node_health(int node);
 struct hf_ms cluster_now(void);
 void node_override(int node, const char *target, struct hf_override override);
+void node_end_override(int node, const char *target, struct hf_override override);
 
 /* Returns the backend of the first pool as the node would plan it now. */
 const struct hf_backend_status *node_backend(int node, const char *name);

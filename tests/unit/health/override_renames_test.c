@@ -6,16 +6,15 @@
 #include "tests/unit/unit.h"
 
 #define AT(name, number) "{name: " name ", address: 10.0.0." #number "},"
-#define POOL(name, keys, backends)                                                                \
-	"{name: " name ", check: {type: tcp, interval: 1, fall: 2}, " keys "backends: [" backends \
-	"]}"
+#define POOL(name, keys, backends)                                                   \
+	"{name: " name ", check: {type: tcp, port: 80, interval: 1, fall: 2}, " keys \
+	"backends: [" backends "]}"
 #define WEB(backends) POOL("web", "", backends)
 #define ONE_ACTIVE    "active: one, on_down: reset, "
 #define DB(backends)  POOL("db", ONE_ACTIVE, backends)
 #define ABC	      AT("a", 1) AT("b", 2) AT("c", 3)
 
-static const struct hf_override disable = { .action = HF_OVERRIDE_DISABLE },
-				none = { .action = HF_OVERRIDE_NONE };
+static const struct hf_override disable = { .action = HF_OVERRIDE_DISABLE };
 
 /* Returns a bit for each server that gets new flows from the node, by its number. */
 static uint32_t find_serving(int node)
@@ -59,10 +58,27 @@ static void overrides_and_holds_follow_a_new_name(void **state)
 	node_override(0, "+/b", (struct hf_override){ HF_OVERRIDE_DRAIN, .hold = "deploy" });
 	roll_out(WEB(AT("x", 1) AT("y", 2) AT("c", 3)), S(1) | S(2));
 	roll_out(POOL("shop", "", AT("x", 4) AT("y", 2) AT("c", 3)), S(1) | S(2) | S(4));
-	node_override(1, "shop/x", none);
-	node_override(1, "+/y", (struct hf_override){ HF_OVERRIDE_NONE, .hold = "deploy" });
+	node_end_override(1, "shop/x", disable);
+	node_end_override(1, "+/y", (struct hf_override){ HF_OVERRIDE_DRAIN, .hold = "deploy" });
 	cluster_run(100);
 	assert_serving(S(2) | S(3) | S(4));
+}
+
+/* The first pool has the service. */
+static void drains_and_disables_follow_into_a_pool_that_takes_over(void **state)
+{
+#define GREEN POOL("green", "", AT("x", 1) AT("y", 2) AT("c", 3))
+	(void)state;
+	cluster_start(WEB(ABC) ", " GREEN);
+	node_override(0, "web/a", disable);
+	node_override(0, "+/b", (struct hf_override){ .action = HF_OVERRIDE_DRAIN });
+	node_override(0, "web/c", (struct hf_override){ HF_OVERRIDE_WEIGHT, .weight = 5 });
+	cluster_run(100);
+	roll_out(GREEN ", " WEB(ABC), S(1) | S(2));
+	assert_int_equal(node_backend(3, "c")->weight, 100);
+	node_end_override(0, "green/x", disable);
+	cluster_run(100);
+	assert_serving(S(1) | S(3));
 }
 
 static void a_rollback_revives_no_override(void **state)
@@ -71,7 +87,7 @@ static void a_rollback_revives_no_override(void **state)
 	cluster_start(WEB(ABC));
 	node_override(0, "web/a", disable);
 	roll_out(POOL("shop", "", ABC), S(1));
-	node_override(0, "shop/a", none);
+	node_end_override(0, "shop/a", disable);
 	node_override(0, "shop/b", disable);
 	roll_out(WEB(ABC), S(2));
 	assert_serving(S(1) | S(3));
@@ -108,7 +124,7 @@ static void nodes_with_either_file_agree_on_swapped_names(void **state)
 	(void)state;
 	cluster_start(WEB(ABC AT("x", 4)));
 	node_override(0, "web/a", disable);
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", disable);
 	node_override(0, "+/c", (struct hf_override){ HF_OVERRIDE_DRAIN, .hold = "deploy" });
 	cluster_run(100);
 	for (int round = 0; round < 2; round++) {
@@ -134,7 +150,7 @@ static void a_rollback_restores_the_override_of_a_removed_server(void **state)
 	assert_serving(S(1) | S(3));
 	roll_out(WEB(ABC), S(2));
 	assert_int_equal(node_backend(3, "c")->weight, 5);
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", disable);
 	cluster_run(100);
 	assert_serving(S(1) | S(2) | S(3));
 }
@@ -147,7 +163,7 @@ static void a_node_that_loads_the_edit_late_undoes_no_decision(void **state)
 	is_away[3] = true;
 	cluster_reload(POOL("shop", "", ABC));
 	cluster_run(100);
-	node_override(0, "shop/a", none);
+	node_end_override(0, "shop/a", disable);
 	node_reload(3, POOL("shop", "", ABC));
 	node_return(3);
 	cluster_run(100);
@@ -265,6 +281,7 @@ int main(void)
 		cmocka_unit_test(a_reload_does_not_forget_that_a_pool_is_silent),
 		cmocka_unit_test(a_drain_follows_its_server_to_dns_and_back),
 		TEST(overrides_and_holds_follow_a_new_name),
+		TEST(drains_and_disables_follow_into_a_pool_that_takes_over),
 		TEST(a_rollback_revives_no_override),
 		TEST(a_new_server_does_not_get_the_override_of_its_name),
 		TEST(servers_that_swap_names_keep_their_overrides),

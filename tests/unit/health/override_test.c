@@ -95,14 +95,20 @@ static void set(struct hf_health *h, const char *target, struct hf_override o, u
 	assert_int_equal(hf_health_set_override(h, &o, now), 0);
 }
 
-static const struct hf_override none, drain = { .action = HF_OVERRIDE_DRAIN },
-				      disable = { .action = HF_OVERRIDE_DISABLE },
-				      weight = { HF_OVERRIDE_WEIGHT, 7, .author = "ann" },
-				      automatic = { HF_OVERRIDE_DRAIN, .is_automatic = true };
+static void unset(struct hf_health *h, const char *target, struct hf_override o)
+{
+	snprintf(o.target, sizeof(o.target), "%s", target);
+	assert_int_equal(hf_health_end_override(h, &o, now), 0);
+}
+
+static const struct hf_override drain = { .action = HF_OVERRIDE_DRAIN },
+				disable = { .action = HF_OVERRIDE_DISABLE },
+				weight = { HF_OVERRIDE_WEIGHT, 7, .author = "ann" },
+				automatic = { HF_OVERRIDE_DRAIN, .is_automatic = true };
 
 static enum hf_override_action action_in(const struct hf_health *h, const char *pool)
 {
-	return hf_override_find(store_of(h), pool, "be1").action;
+	return override_of(h, pool, "be1").action;
 }
 
 static void assert_both_have(enum hf_override_action action)
@@ -117,11 +123,15 @@ static void the_later_one_counts_whatever_the_clock_says(void **state)
 	leap(a, 3 * DAY);
 	set(a, "web/be1", weight, 0);
 	assert_both_have(HF_OVERRIDE_WEIGHT);
-	assert_string_equal(hf_override_find(store_of(b), "web", "be1").author, "ann");
+	assert_string_equal(override_of(b, "web", "be1").author, "ann");
+	set(b, "+/be1", (struct hf_override){ HF_OVERRIDE_WEIGHT, .weight = 9 }, 0);
+	gossip();
+	assert_int_equal(override_of(a, "web", "be1").weight, 9);
+	unset(b, "+/be1", weight);
 	set(b, "+/be1", drain, 0);
 	assert_both_have(HF_OVERRIDE_DRAIN);
 	assert_int_equal(action_in(a, "dns"), HF_OVERRIDE_DRAIN);
-	set(b, "+/be1", none, 0);
+	unset(b, "+/be1", drain);
 	assert_both_have(HF_OVERRIDE_WEIGHT); /* that of one pool alone was not taken back */
 	assert_int_equal(action_in(a, "dns"), HF_OVERRIDE_NONE);
 	assert_int_equal(hf_health_last_conflict(a)->count + hf_health_last_conflict(b)->count, 0);
@@ -136,18 +146,18 @@ static void a_reason_in_any_language_has_an_ascii_form(void **state)
 	(void)state;
 	set(a, "web/be1", o, 0);
 	assert_both_have(HF_OVERRIDE_DRAIN);
-	assert_string_equal(hf_override_find(store_of(b), "web", "be1").author, o.author);
-	assert_string_equal(hf_override_find(store_of(b), "web", "be1").reason, o.reason);
-	n = hf_override_find_entry(store_of(b), "web/be1");
+	assert_string_equal(override_of(b, "web", "be1").author, o.author);
+	assert_string_equal(override_of(b, "web", "be1").reason, o.reason);
+	n = hf_kv_next(store_of(b), &(uint64_t){ 0 });
 	body = holdfast__override__unpack(NULL, n->body_length, n->body);
 	assert_string_equal(body->author, "??");
 	assert_string_equal(body->reason, "f?r M?rz");
 	holdfast__override__free_unpacked(body, NULL);
 }
 
-static void the_longest_texts_fit_behind_an_automatic_drain(void **state)
+static void the_longest_texts_fit_beside_an_automatic_drain(void **state)
 {
-	struct hf_override o = weight, with_node = automatic;
+	struct hf_override o = disable, with_node = automatic;
 
 	(void)state;
 	snprintf(o.author, sizeof(o.author), "ä%0*d", HF_OVERRIDE_TEXT_MAX - 2, 0);
@@ -157,16 +167,16 @@ static void the_longest_texts_fit_behind_an_automatic_drain(void **state)
 	o.server = with_node.server = 1;
 	set(a, "web/be1", o, 60);
 	set(a, "web/be1", with_node, 60);
-	assert_both_have(HF_OVERRIDE_DRAIN);
-	set(b, "web/be1", (struct hf_override){ .is_automatic = true }, 0);
-	assert_both_have(HF_OVERRIDE_WEIGHT);
-	assert_string_equal(hf_override_find(store_of(a), "web", "be1").reason, o.reason);
+	assert_both_have(HF_OVERRIDE_DISABLE);
+	unset(b, "web/be1", with_node);
+	assert_both_have(HF_OVERRIDE_DISABLE);
+	assert_string_equal(override_of(a, "web", "be1").reason, o.reason);
 }
 
 static void one_that_expires_leaves_a_tombstone(void **state)
 {
 	(void)state;
-	set(a, "web/be1", disable, 0);
+	set(a, "web/be1", weight, 0);
 	gossip();
 	set(a, "web/be1", weight, 5);
 	pass(6);
@@ -190,6 +200,8 @@ static void an_automatic_drain_only_hides_a_decision(void **state)
 	pass(1);
 	set(b, "web/be1", automatic, 0); /* it has not heard of that */
 	assert_both_have(HF_OVERRIDE_DISABLE);
+	unset(a, "web/be1", disable);
+	assert_both_have(HF_OVERRIDE_DRAIN);
 }
 
 static void one_keeps_its_age_when_the_clock_jumps(void **state)
@@ -217,7 +229,7 @@ static void a_start_with_a_wrong_clock_ends_none(void **state)
 	set(a, "web/be1", drain, 3600);
 	health_node_delete(b);
 	b = start_node(START + 3 * DAY);
-	hf_shared_restore(shared_of(b), hf_override_find_entry(store_of(a), "web/be1"), NULL, now);
+	hf_shared_restore(shared_of(b), hf_kv_next(store_of(a), &(uint64_t){ 0 }), NULL, now);
 	pass(60);
 	assert_int_equal(action_in(b, "web"), HF_OVERRIDE_NONE);
 	leap(b, -3 * DAY);
@@ -229,8 +241,8 @@ static void one_that_has_lost_is_reported(void **state)
 	(void)state;
 	set(a, "web/be1", drain, 0);
 	pass(1);
-	set(b, "web/be1", weight, 0);
-	assert_both_have(HF_OVERRIDE_WEIGHT);
+	unset(b, "web/be1", drain);
+	assert_both_have(HF_OVERRIDE_NONE);
 	assert_int_equal(hf_health_last_conflict(a)->lost.action, HF_OVERRIDE_DRAIN);
 	assert_int_equal(hf_health_last_conflict(b)->count, 0);
 }
@@ -279,7 +291,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(the_later_one_counts_whatever_the_clock_says),
 		TEST(a_reason_in_any_language_has_an_ascii_form),
-		TEST(the_longest_texts_fit_behind_an_automatic_drain),
+		TEST(the_longest_texts_fit_beside_an_automatic_drain),
 		TEST(one_that_expires_leaves_a_tombstone),
 		TEST(an_automatic_drain_only_hides_a_decision),
 		TEST(one_keeps_its_age_when_the_clock_jumps),

@@ -11,8 +11,7 @@
 #define DRAINED_B	   ", {name: b, address: 10.0.0.2, drained: true}"
 #define AT_ONCE_MS	   60
 
-static const struct hf_override drain = { .action = HF_OVERRIDE_DRAIN },
-				none = { .action = HF_OVERRIDE_NONE };
+static const struct hf_override drain = { .action = HF_OVERRIDE_DRAIN };
 
 static void assert_never_serves(const char *name, int ms)
 {
@@ -34,7 +33,7 @@ static void a_server_that_died_in_its_drain_gets_no_client(void **state)
 	node_override(0, "+/b", drain);
 	cluster_run(1000);
 	servers[2] = REFUSING;
-	node_override(1, "+/b", none);
+	node_end_override(1, "+/b", drain);
 	assert_int_equal(node_backend(3, "b")->state, HF_USABLE_PENDING);
 	assert_false(hf_backend_is_unused(node_backend(3, "b")));
 	assert_never_serves("b", 30000);
@@ -48,7 +47,7 @@ static void a_healthy_server_is_back_at_once_however_its_drain_ends(void **state
 	(void)state;
 	cluster_start(POOL(CHECK, B));
 	node_override(0, "web/b", drain);
-	node_override(0, "web/b", (struct hf_override){ HF_OVERRIDE_WEIGHT, .weight = 5 });
+	node_end_override(0, "web/b", drain);
 	assert_serves_at_once("b");
 
 	cluster_run(1000);
@@ -71,7 +70,7 @@ static void a_node_that_starts_after_the_drain_waits_too(void **state)
 	is_away[3] = true;
 	node_override(0, "+/b", (struct hf_override){ HF_OVERRIDE_DRAIN, .hold = "deploy" });
 	servers[2] = REFUSING;
-	node_override(0, "+/b", (struct hf_override){ HF_OVERRIDE_NONE, .hold = "deploy" });
+	node_end_override(0, "+/b", (struct hf_override){ HF_OVERRIDE_DRAIN, .hold = "deploy" });
 	cluster_run(200);
 	for (int i = NODES - 1; i >= 0; i--) {
 		node_restart(i);
@@ -89,7 +88,7 @@ static void a_node_that_cannot_check_follows_the_others(void **state)
 	cluster_start(POOL(CHECK, B));
 	node_override(0, "web/b", drain);
 	is_blocked[2] = true;
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", drain);
 	assert_serves_at_once("b");
 }
 
@@ -102,7 +101,7 @@ static void a_slow_start_goes_on_after_the_drain(void **state)
 	cluster_run(15000);
 	servers[2] = HEALTHY;
 	cluster_run(15000);
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", drain);
 	assert_serves_at_once("b");
 	assert_int_equal(node_backend(0, "b")->state, HF_USABLE_STARTING);
 }
@@ -113,10 +112,10 @@ static void the_last_backend_and_one_without_a_check_do_not_wait(void **state)
 	cluster_start(POOL(CHECK "fail_open: false, ", B));
 	node_override(0, "web/a", drain);
 	node_override(0, "web/b", drain);
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", drain);
 	assert_int_equal(count_serving_nodes("b"), NODES);
 	cluster_reload(POOL("", B));
-	node_override(0, "web/a", none);
+	node_end_override(0, "web/a", drain);
 	assert_int_equal(count_serving_nodes("a"), NODES);
 }
 
@@ -127,7 +126,7 @@ static void a_backend_does_not_wait_if_min_backends_needs_it(void **state)
 	cluster_start(POOL(CHECK "min_backends: 2, ", B C));
 	node_override(0, "web/b", drain);
 	servers[2] = REFUSING;
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", drain);
 	assert_never_serves("b", 200);
 	node_override(0, "web/c", drain);
 	assert_int_equal(count_serving_nodes("b"), NODES);
@@ -139,7 +138,7 @@ static void a_server_that_listens_late_does_not_wait_for_an_interval(void **stat
 	cluster_start(POOL(CHECK, B));
 	node_override(0, "web/b", drain);
 	servers[2] = REFUSING;
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", drain);
 	assert_never_serves("b", 2200);
 	servers[2] = HEALTHY;
 	cluster_run(600);
@@ -177,7 +176,7 @@ static void a_node_that_hears_of_an_undrain_late_disturbs_nobody(void **state)
 	cluster_start(POOL(CHECK, B));
 	node_override(0, "web/b", drain);
 	is_away[3] = true;
-	node_override(0, "web/b", none);
+	node_end_override(0, "web/b", drain);
 	cluster_run(700000);
 	node_return(3);
 	assert_int_equal(count_serving_nodes("b"), NODES);

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The changes and consequences that `lbctl diff` reports for an edit of a running configuration. */
+/* The changes and consequences that `lbctl diff` reports for an edit of a running configuration,
+ * and the edits that `lbctl apply` refuses. */
 #include "lbctl/config/diff.h"
 
 #include <stdlib.h>
@@ -227,14 +228,16 @@ static void a_vip_is_withdrawn(void **state)
 	       "vip ? ~ 203.0.113.10: pool web would have no usable backend");
 }
 
-static void a_split_pool_lacks_overrides(void **state)
+static void a_pool_gets_overrides_only_with_a_service(void **state)
 {
 	const char *split = YAML(S(80, web) S(81, api), P(web, "", A B) P(api, "", A B));
 
 	(void)state;
 	run(YAML(S(80, web) S(81, web), P(web, "", A B)));
 	disable_first("web/a");
-	expect(split, "web/a: its override does not apply to api/a, which is the same server");
+	expect(split, "web/a: its override also applies to api/a");
+	expect(YAML(S(80, web) S(81, web) S(82, api), P(web, "", A B) P(api, "", A B)),
+	       "web/a: its override does not apply to api/a, which is the same server");
 	disable_first("+/a");
 	expect_no(split, "does not apply");
 }
@@ -297,7 +300,7 @@ int main(void)
 		cmocka_unit_test(a_check_moves_with_the_first_service),
 		cmocka_unit_test(another_server_becomes_active),
 		cmocka_unit_test(a_vip_is_withdrawn),
-		cmocka_unit_test(a_split_pool_lacks_overrides),
+		cmocka_unit_test(a_pool_gets_overrides_only_with_a_service),
 		cmocka_unit_test(a_rename_drains_nothing),
 		cmocka_unit_test(a_change_behind_another_key_is_reported),
 		cmocka_unit_test(nodes_are_compared_by_effective_values),

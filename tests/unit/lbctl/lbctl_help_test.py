@@ -110,7 +110,7 @@ class Mistakes(unittest.TestCase):
     def test_a_similar_command_is_suggested(self):
         for word, meant in (("stauts", "status"), ("backend", "backends"), ("roll", "rollback"),
                             ("wiat", "wait"), ("catchup", "catch-up"), ("aply", "apply"),
-                            ("enable", "undrain"), ("logs", "events"), ("config", "check")):
+                            ("resume", "undrain"), ("logs", "events"), ("config", "check")):
             self.assertIn(f"perhaps you mean `lbctl {meant}`", self.refusal(word))
         self.assertIn("`lbctl drain`", self.refusal("help drian"))
 

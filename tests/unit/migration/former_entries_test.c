@@ -8,6 +8,7 @@
 #include "lbnode/health/core/verdict.h"
 #include "lbnode/migration/core/cause_texts.h"
 #include "lbnode/migration/core/entries.h"
+#include "lbnode/migration/core/overrides.h"
 #include "proto/override.pb-c.h"
 #include "tests/health_node.h"
 #include "tests/unit/unit.h"
@@ -156,7 +157,7 @@ static struct hf_override receive_override(const char *reason, uint64_t version)
 	receive((struct hf_kv_entry){ (const uint8_t *)"wweb/be1", bytes, 8,
 				      holdfast__override__pack(&body, bytes),
 				      HF_STAMP(STAMP.tenths + 600), .version = version });
-	return hf_override_find(store_of(node), "web", "be1");
+	return override_of(node, "web", "be1");
 }
 
 static void an_override_without_a_version_gets_the_dates_of_its_entry(void **state)
@@ -171,6 +172,41 @@ static void an_override_without_a_version_gets_the_dates_of_its_entry(void **sta
 	assert_string_equal(o.reason, "new disk");
 	assert_int_equal(o.set_at, VERSION);
 	assert_int_equal(o.expires.tenths, STAMP.tenths + 600);
+}
+
+static void a_former_drain_outlasts_a_disable(void **state)
+{
+	const struct hf_override disable = { HF_OVERRIDE_DISABLE, .target = "web/be1" };
+	const struct hf_override drain = { HF_OVERRIDE_DRAIN, .target = "web/be1" };
+
+	(void)state;
+	receive_override("new disk", VERSION);
+	assert_int_equal(hf_migration_move_override(node, store_of(node), &disable, NOW), 0);
+	assert_int_equal(hf_health_set_override(node, &disable, NOW), 0);
+	assert_int_equal(hf_health_end_override(node, &disable, NOW), 0);
+	assert_string_equal(override_of(node, "web", "be1").reason, "new disk");
+	assert_int_equal(override_of(node, "web", "be1").expires.tenths, STAMP.tenths + 600);
+	assert_int_equal(hf_health_end_override(node, &drain, NOW), 0);
+	assert_int_equal(override_of(node, "web", "be1").action, HF_OVERRIDE_NONE);
+}
+
+/* 0.5.0 reads a drain from a hold's entry, which must have a name, and a disable from its own. */
+static void drains_and_disables_are_in_entries_that_0_5_0_obeys(void **state)
+{
+	const struct hf_override drain = { HF_OVERRIDE_DRAIN, .target = "node:lb2" };
+	const struct hf_override disable = { HF_OVERRIDE_DISABLE, .target = "web/be1" };
+	const struct hf_kv_entry *entry;
+	Holdfast__Override *body;
+
+	(void)state;
+	assert_int_equal(hf_health_set_override(node, &drain, NOW), 0);
+	entry = hf_kv_next(sent, &(uint64_t){ 0 });
+	body = holdfast__override__unpack(NULL, entry->body_length, entry->body);
+	assert_int_equal(entry->key[0], 'h');
+	assert_string_equal(body->hold, "plain-drain");
+	holdfast__override__free_unpacked(body, NULL);
+	assert_int_equal(hf_health_set_override(node, &disable, NOW), 0);
+	assert_non_null(hf_kv_find(sent, (const uint8_t *)"wweb/be1", 8));
 }
 
 static void a_preferred_backend_keeps_its_identity(void **state)
@@ -206,6 +242,8 @@ int main(void)
 		TEST(a_vote_gets_one_unless_it_is_withdrawn),
 		TEST(the_previous_release_finds_each_code_in_its_text),
 		TEST(an_override_without_a_version_gets_the_dates_of_its_entry),
+		TEST(a_former_drain_outlasts_a_disable),
+		TEST(drains_and_disables_are_in_entries_that_0_5_0_obeys),
 		TEST(a_preferred_backend_keeps_its_identity),
 		TEST(a_retired_entry_leaves_the_cluster),
 	};

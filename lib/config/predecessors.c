@@ -2,7 +2,7 @@
 /* Finds the **predecessors** of each pool in a new configuration: the old pools whose flows it
  * inherits. These are the old pool of the same name, and any old pool that had one of its
  * services. */
-#include "lbnode/discovery/core/predecessors.h"
+#include "lib/config/predecessors.h"
 
 #include <stdlib.h>
 #include <string.h>

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A hold is a drain that lies beside other overrides, and ends only by its name. */
+/* A disable, a weight and each drain lie side by side, and end one by one. */
 #include <stdio.h>
 
 #include "lib/base/format.h"
@@ -12,10 +12,10 @@
 
 static void set_hold(int node, const char *target, const char *name, enum hf_override_action action)
 {
-	struct hf_override hold = { .action = action };
+	struct hf_override hold = { .action = HF_OVERRIDE_DRAIN };
 
 	snprintf(hold.hold, sizeof(hold.hold), "%s", name);
-	node_override(node, target, hold);
+	(action ? node_override : node_end_override)(node, target, hold);
 }
 
 static void a_hold_leaves_a_weight_and_a_disable_as_they_are(void **state)
@@ -34,6 +34,40 @@ static void a_hold_leaves_a_weight_and_a_disable_as_they_are(void **state)
 	assert_int_equal(node_backend(2, "b")->state, HF_USABLE_DISABLED);
 }
 
+static void each_command_of_a_partition_stays_in_force(void **state)
+{
+	const struct hf_override disable = { .action = HF_OVERRIDE_DISABLE };
+
+	(void)state;
+	cluster_start(POOL);
+	is_away[3] = true;
+	node_override(0, "web/a", disable);
+	cluster_run(100);
+	node_override(3, "+/a", (struct hf_override){ HF_OVERRIDE_WEIGHT, .weight = 7 });
+	set_hold(3, "web/a", "", HF_OVERRIDE_DRAIN);
+	node_return(3);
+	assert_int_equal(node_backend(2, "a")->state, HF_USABLE_DISABLED);
+	node_end_override(1, "web/a", disable);
+	assert_int_equal(node_backend(2, "a")->state, HF_USABLE_DRAINED);
+	set_hold(1, "web/a", "", HF_OVERRIDE_NONE);
+	assert_int_equal(node_backend(2, "a")->weight, 7);
+}
+
+static void another_author_does_not_shorten_a_drain(void **state)
+{
+	struct hf_override brief = { HF_OVERRIDE_DRAIN, .author = "bob" };
+
+	(void)state;
+	cluster_start(POOL);
+	node_override(0, "web/a", (struct hf_override){ HF_OVERRIDE_DRAIN, .author = "alice" });
+	brief.expires.tenths =
+		hf_shared_stamp(shared_of(node_health(0)), cluster_now()).tenths + 20;
+	node_override(1, "web/a", brief);
+	cluster_run(5000);
+	assert_int_equal(node_backend(2, "a")->state, HF_USABLE_DRAINED);
+	assert_string_equal(node_backend(2, "a")->override.author, "alice");
+}
+
 static void holds_from_both_sides_of_a_partition_end_one_by_one(void **state)
 {
 	(void)state;
@@ -43,7 +77,7 @@ static void holds_from_both_sides_of_a_partition_end_one_by_one(void **state)
 	set_hold(3, "+/a", "backup", HF_OVERRIDE_DRAIN);
 	set_hold(3, "web/a", "kernel", HF_OVERRIDE_DRAIN);
 	node_return(3);
-	node_override(0, "web/a", (struct hf_override){ .action = HF_OVERRIDE_NONE });
+	set_hold(0, "web/a", "", HF_OVERRIDE_NONE);
 	set_hold(1, "web/a", "kernel", HF_OVERRIDE_NONE);
 	set_hold(1, "web/a", "deploy", HF_OVERRIDE_NONE);
 	assert_int_equal(count_serving_nodes("a"), 0);
@@ -72,10 +106,10 @@ static void a_hold_with_a_time_ends_by_itself(void **state)
 	cluster_start(POOL);
 	hold.expires.tenths = hf_shared_stamp(shared_of(node_health(0)), cluster_now()).tenths + 20;
 	node_override(0, "node:lb2", hold);
-	assert_string_equal(hf_health_find_node_hold(node_health(1), "lb2")->hold, "deploy");
-	assert_null(hf_health_find_node_hold(node_health(1), "lb"));
+	assert_string_equal(hf_health_find_node_drain(node_health(1), "lb2")->hold, "deploy");
+	assert_null(hf_health_find_node_drain(node_health(1), "lb"));
 	cluster_run(3500);
-	assert_null(hf_health_find_node_hold(node_health(1), "lb2"));
+	assert_null(hf_health_find_node_drain(node_health(1), "lb2"));
 }
 
 /* Returns how many notices are left, a month after so many holds have ended. */
@@ -109,6 +143,8 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(a_hold_leaves_a_weight_and_a_disable_as_they_are),
+		TEST(each_command_of_a_partition_stays_in_force),
+		TEST(another_author_does_not_shorten_a_drain),
 		TEST(holds_from_both_sides_of_a_partition_end_one_by_one),
 		TEST(a_repeated_hold_gives_flows_no_more_time),
 		TEST(a_hold_with_a_time_ends_by_itself),

@@ -3,8 +3,8 @@
  * Finds each pool's predecessors after a configuration change: the old pools whose flows it
  * inherits. These are the pool of the same name, and any pool that had one of its services. No I/O.
  */
-#ifndef HF_LBNODE_DISCOVERY_PREDECESSORS_H
-#define HF_LBNODE_DISCOVERY_PREDECESSORS_H
+#ifndef HF_CONFIG_PREDECESSORS_H
+#define HF_CONFIG_PREDECESSORS_H
 
 #include "lib/config/config.h"
 
