@@ -119,6 +119,7 @@ add_library(lbctl_changes STATIC
     changes/change.c
     changes/confirm.c
     changes/decider.c
+    changes/edit_guard.c
     changes/guard_evidence.c
     changes/ipvs_connections.c
     changes/drain.c
@@ -131,8 +132,10 @@ add_library(lbctl_changes STATIC
     changes/probes.c
     changes/propagation.c
     changes/reload.c
+    changes/reload_guard.c
     changes/rollback.c
     changes/targets.c
+    changes/verification.c
     changes/wait.c)
 target_link_libraries(lbctl_changes PUBLIC lbctl_config)
 

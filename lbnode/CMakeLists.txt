@@ -89,6 +89,7 @@ add_library(lbnode_health_core STATIC
     health/core/preferred.c
     health/core/undrain.c
     health/core/outage_guard.c
+    health/core/stand_ins.c
     health/core/override_index.c
     health/core/split_brain.c
     health/core/override.c

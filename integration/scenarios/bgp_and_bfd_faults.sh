@@ -28,9 +28,12 @@ restore_bird lb1
 edit_bird spine1 '/^protocol bgp lb._v4/s/ipv4 { /&import limit 4 action restart; /'
 expect_fine
 for n in 65 66; do
-    edit_config lb2 "/^services:/a\\    - {address: 203.0.113.$n, port: 80, protocol: tcp, pool: ipip}"
+    for x in lb1 lb2; do
+        edit_config $x "/^services:/a\\    - {address: 203.0.113.$n, port: 80, protocol: tcp, pool: ipip}"
+    done
 done
 expect_refusal "a canary that loses its session fails" 1 'rolls itself back' lbctl lb1 reload --canary lb2
+put_back_config lb1
 expect_within 10 "it names the cause" bgp_has_problem lb2 'prefix limit'
 expect_within 40 "it rolls itself back" cmp "$RUN/lb2/lab.yaml" "$RUN/lb2/holdfast.yaml"
 expect_within 20 "its session recovers" bgp_is_well lb2

@@ -113,7 +113,7 @@ expect_within 5 "status names the rejected files" has s1 status 'any(.problems[]
 restart s2
 expect_within 30 "a restart does not load such a file" has s2 backends \
     '[.nodes[].backends[]?.address] | length == 9 and all(test("192.0.2.2"))'
-expect_refusal "a second canary does not pass the files that it lacks" 1 'has failed before' lbctl s1 reload --canary s1
+expect_refusal "a second canary does not pass the files that it lacks" 1 'has failed as a canary' lbctl s1 reload --canary s1
 lbctl s1 rollback >$RUN/printed
 expect "a rollback does not bring a failed canary back" grep -q 'rolled back already.*--to [0-9]' $RUN/printed
 expect_refusal "nor does one that names it" 1 'allow-outage' \

@@ -6,7 +6,6 @@
  */
 #include "lbctl/changes/canary.h"
 
-#include <string.h>
 #include <sys/param.h>
 #include <unistd.h>
 
@@ -96,26 +95,6 @@ static const struct hf_problem *find_new_fault(const struct canary_watch *w,
 	return NULL;
 }
 
-/* Records a fault if another node's file has an edit that was rejected before, and that the canary
- * is not testing. This happens on a second `lbctl reload`: a failed canary gets its old file back,
- * while the other nodes' files still have the bad edit. */
-static void check_rejected_files(struct canary_watch *w, const struct hf_node *now)
-{
-	const Holdfast__ChangeState *canary_state = hf_node_changes(now);
-
-	HF_EACH_NODE (n, w->before->cluster) {
-		const Holdfast__ChangeState *s = hf_node_changes(n);
-
-		if (s && canary_state && s->rejected_edit &&
-		    s->rejected_edit != canary_state->trial_edit && strcmp(n->name, now->name) != 0)
-			hf_evidence_record(
-				&w->report.fault,
-				"the file of %s has a change that has failed before, and that "
-				"the canary does not test; correct it, or run `lbctl apply`",
-				n->name);
-	}
-}
-
 static void collect_evidence(struct canary_watch *w, const struct hf_cluster *cluster)
 {
 	const struct hf_node *now = hf_cluster_node(cluster, w->canary->name);
@@ -126,8 +105,6 @@ static void collect_evidence(struct canary_watch *w, const struct hf_cluster *cl
 				   "its lbnode has not listed its services and backends");
 		return;
 	}
-	if (!w->context->applied)
-		check_rejected_files(w, now);
 	hf_evidence_add_checks(&w->report, before, now);
 	w->probes.cluster = cluster;
 	hf_canary_probe(&w->probes, w->context->instance, before, now, &w->report);

@@ -2,9 +2,11 @@
 #include "lbctl/changes/canary_evidence.h"
 
 #include <stdarg.h>
+#include <stdio.h>
 #include <string.h>
 #include <sys/param.h>
 
+#include "lbctl/changes/probes.h"
 #include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
@@ -272,6 +274,72 @@ bool hf_evidence_is_down_until_changed(const struct hf_node *before, const struc
 	return is_any_down;
 }
 
+static bool is_listed_and_up(const Holdfast__BackendState *b)
+{
+	return !b->fallback &&
+	       (hf_backend_is(b, HF_USABLE_UP) || hf_backend_is(b, HF_USABLE_STARTING));
+}
+
+bool hf_evidence_pool_works(const struct hf_node *n, const char *pool)
+{
+	HF_EACH (b, n->backends, backends)
+		if (strcmp(b->pool, pool) == 0 && is_listed_and_up(b))
+			return true;
+	return false;
+}
+
+bool hf_evidence_service_worked(const struct hf_node *before, const Holdfast__ServiceState *s)
+{
+	const Holdfast__ServiceState *old = find_service(before, s);
+
+	return old && hf_evidence_pool_works(before, old->pool);
+}
+
+static struct hf_pool_outlook judge_backend(const Holdfast__BackendState *b,
+					    enum check_result result)
+{
+	struct hf_pool_outlook outlook = { .state = HF_OUTLOOK_FAILS };
+	const char *cause = result == RESULT_UNCHANGED ? b->cause : cause_of(b);
+
+	if (is_drained_or_disabled(b->state))
+		cause = b->state;
+	else if (result == RESULT_PASSED || (result == RESULT_UNCHANGED && is_listed_and_up(b)))
+		outlook.state = HF_OUTLOOK_WORKS;
+	else if (result == RESULT_UNKNOWN)
+		outlook.state = is_listed_and_up(b) ? HF_OUTLOOK_WORKS : HF_OUTLOOK_AWAITED;
+	else if (result == RESULT_AWAITED || result == RESULT_FAILING ||
+		 (result == RESULT_UNCHANGED && b->awaits_check))
+		outlook.state = HF_OUTLOOK_AWAITED;
+	outlook.timeout_ms = b->verification ? b->verification->timeout_ms : 0;
+	snprintf(outlook.cause, sizeof(outlook.cause), "%.63s: %.180s", b->name,
+		 cause[0] ? cause : "its check has no result");
+	return outlook;
+}
+
+void hf_evidence_judge_pool(struct hf_pool_outlook *outlook, const struct hf_node *before,
+			    const struct hf_node *now, const char *pool)
+{
+	struct hf_pool_outlook best = { HF_OUTLOOK_AWAITED, .cause = "its source lists none" };
+	bool has_any = false;
+
+	for (size_t i = 0; i < now->backends->n_backends && best.state != HF_OUTLOOK_WORKS; i++) {
+		const Holdfast__BackendState *b = now->backends->backends[i];
+		struct hf_pool_outlook own;
+		size_t hint = i;
+
+		if (strcmp(b->pool, pool) != 0 || b->fallback)
+			continue;
+		own = judge_backend(
+			b, classify_check(b, find_old_backend_hinted(before, now, b, &hint)));
+		if (!has_any || own.state > best.state)
+			best = own;
+		has_any = true;
+	}
+	best.pool = pool;
+	if (best.state > outlook->state)
+		*outlook = best;
+}
+
 /* Whether the node's pool has a backend with the address and tunnel endpoint of `wanted`. */
 static bool has_server(const struct hf_node *n, const char *pool,
 		       const Holdfast__BackendState *wanted)
@@ -291,7 +359,8 @@ bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node 
 	if (!old || !s->total)
 		return s->total;
 	HF_EACH (b, now->backends, backends)
-		if (strcmp(b->pool, s->pool) == 0 && has_server(before, old->pool, b))
+		if (strcmp(b->pool, s->pool) == 0 && !b->fallback &&
+		    has_server(before, old->pool, b))
 			return false;
 	return true;
 }
@@ -336,10 +405,7 @@ void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__Service
 {
 	const enum hf_probe_outcome outcome = result.outcome;
 	const char *name = HF_FORMAT("%s %s port %s", s->address, s->protocol, HF_PORTS(s));
-	/* A failed probe proves something only for a single TCP port and address. In a range,
-	 * backends need not serve the port or address that was probed. */
-	const bool is_conclusive = strcmp(s->protocol, "tcp") == 0 && s->port && !s->last_port &&
-				   !strchr(s->address, '/');
+	const bool is_conclusive = hf_probe_is_conclusive(s);
 
 	if (outcome == HF_OUTCOME_ANSWERED)
 		return;

@@ -38,6 +38,28 @@ bool hf_evidence_is_down_until_changed(const struct hf_node *before, const struc
 bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node *now,
 			     const Holdfast__ServiceState *service);
 
+/* What a node's checks say of a pool after a change, from worst to best. */
+struct hf_pool_outlook {
+	enum {
+		HF_OUTLOOK_UNKNOWN, /* no node has been asked */
+		HF_OUTLOOK_FAILS,
+		HF_OUTLOOK_AWAITED,
+		HF_OUTLOOK_WORKS,
+	} state;
+	const char *pool;
+	char cause[256];
+	uint32_t timeout_ms; /* of a check whose result is awaited */
+};
+
+/* Whether a listed backend of the node's pool is up. */
+bool hf_evidence_pool_works(const struct hf_node *node, const char *pool);
+/* Whether the node had this service before the change, with a pool that worked. */
+bool hf_evidence_service_worked(const struct hf_node *before,
+				const Holdfast__ServiceState *service);
+/* Raises the outlook to what node `now` says of the pool. `before` may be another node. */
+void hf_evidence_judge_pool(struct hf_pool_outlook *outlook, const struct hf_node *before,
+			    const struct hf_node *now, const char *pool);
+
 /* The result of probing a backend, from worst to best. A service's outcome is the best among its
  * backends. */
 enum hf_probe_outcome {

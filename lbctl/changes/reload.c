@@ -3,20 +3,27 @@
  * Reloads the configuration on all nodes. First, each daemon checks whether it could load its file,
  * and nothing changes unless all can. Then the nodes reload. With --canary, one node reloads first,
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
- * sections that it sends to the nodes.
+ * sections that it sends to the nodes. At last the change is verified (verification.h).
  */
+#include <fcntl.h>
+#include <unistd.h>
+
 #include "lbctl/changes/canary.h"
 #include "lbctl/changes/change.h"
 #include "lbctl/changes/propagation.h"
+#include "lbctl/changes/reload_guard.h"
 #include "lbctl/changes/rollback.h"
+#include "lbctl/changes/verification.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/status.h"
+#include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 #include "lib/socket/program.h"
 
-#define DRY_RUN_TIMEOUT_MS 10000 /* the largest file takes a second to read */
-#define DAEMONS_PER_NODE   3
+#define DRY_RUN_TIMEOUT_MS  10000 /* the largest file takes a second to read */
+#define DAEMONS_PER_NODE    3
+#define REJECTED_COPIES_MAX 1000
 
 enum reload_step { DRY_RUN, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
 
@@ -73,27 +80,30 @@ static bool report_daemon_result(const struct hf_context *c, struct hf_daemon_qu
 	return !error;
 }
 
-/* Whether the node is unreachable, and `lbctl apply --force` skips it. It then fetches the
- * configuration when it returns. */
+/* Whether the node is unreachable, and --force skips it. */
 static bool catches_up_later(const struct hf_context *c, const struct hf_node *n)
 {
-	return c->applied && c->force && !c->node && !hf_node_can_query(n);
+	return c->force && !c->node && !hf_node_can_query(n);
 }
 
-/* Returns whether all daemons of these nodes can load their files. Prints only errors. */
-static bool dry_run_on_nodes(const struct hf_context *c, const struct hf_cluster *cluster)
+enum dry_run_result { ALL_CAN_LOAD, SOME_CAN_NOT, REFUSED };
+
+/* Asks whether all daemons of these nodes can load their files. Prints only errors. */
+static enum dry_run_result dry_run_on_nodes(const struct hf_context *c,
+					    const struct hf_cluster *cluster)
 {
 	HF_SCOPED struct hf_daemon_query *queries =
 		hf_allocate((size_t)cluster->count * DAEMONS_PER_NODE, sizeof(*queries));
 	uint32_t count = 0;
-	bool all_can = true;
+	bool all_can = true, is_allowed;
 
 	HF_EACH_NODE (n, cluster)
 		if (catches_up_later(c, n))
 			hf_change_report_skipped(
 				c, n->name,
-				"it is away, and catches up when it returns, unless "
-				"its file was edited");
+				c->applied ? "it is away, and catches up when it returns, unless "
+					     "its file was edited"
+					   : "it is away, and loads its file at its next start");
 		else if (hf_change_require_node(c, n) && (!c->applied || hf_apply_send(c, n)))
 			count += prepare_reload_queries(c, n, DRY_RUN, queries + count);
 		else
@@ -101,8 +111,15 @@ static bool dry_run_on_nodes(const struct hf_context *c, const struct hf_cluster
 	hf_query_run(c->instance, queries, count, DRY_RUN_TIMEOUT_MS);
 	for (uint32_t i = 0; i < count; i++)
 		all_can &= report_daemon_result(c, &queries[i], NULL);
+	is_allowed = c->applied || c->node || hf_reload_guard_check_files(c, queries, count);
 	hf_query_free_answers(queries, count);
-	return all_can;
+	return !is_allowed ? REFUSED : all_can ? ALL_CAN_LOAD : SOME_CAN_NOT;
+}
+
+/* Units, pods and Ansible reload one node after the other, and have no use for a refusal. */
+static bool is_only_here(const struct hf_context *c)
+{
+	return c->node && !c->node[0];
 }
 
 static bool is_summarized(const struct hf_context *c)
@@ -238,37 +255,70 @@ static const struct hf_node *find_announcer(const struct hf_context *c,
 	return first ?: last;
 }
 
-static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all)
+/* The rollback restores the files, too. So this keeps the operator's edit of the local one. */
+static void keep_edited_file(const struct hf_cluster *all)
+{
+	const char *path = hf_cluster_local(all)->lbnode->config_path;
+
+	for (int i = 1; i <= REJECTED_COPIES_MAX; i++) {
+		const char *copy =
+			HF_FORMAT("%s.rejected%s", path, i > 1 ? HF_FORMAT(".%d", i) : "");
+
+		if (linkat(AT_FDCWD, path, AT_FDCWD, copy, AT_SYMLINK_FOLLOW) == 0) {
+			hf_notice("your edit is kept in %s", copy);
+			return;
+		}
+	}
+}
+
+/* Undoes the change if a service has stopped working, and returns false then. */
+static bool verify_or_undo(const struct hf_context *c, const struct hf_cluster *all,
+			   const struct hf_change_verification *verification)
+{
+	const sigset_t old_mask = hf_change_block_signals();
+	HF_SCOPED char *fault = hf_change_verification_finish(verification, c);
+
+	if (fault && verification->has_edited_file)
+		keep_edited_file(all);
+	HF_EACH_NODE (n, all)
+		if (fault && n->lbnode)
+			roll_back_node(c, n, "a service has stopped working");
+	if (fault)
+		hf_change_report(c, false, c->node ?: "all nodes",
+				 "the change was undone, because %s; correct the file, or add "
+				 "--allow-outage",
+				 fault);
+	sigprocmask(SIG_SETMASK, &old_mask, NULL);
+	return !fault;
+}
+
+static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all,
+			 struct hf_change_verification *verification)
 {
 	const struct hf_node *canary = c->canary ? hf_cluster_node(all, c->canary) : NULL;
 	const struct hf_node *announcer = find_announcer(c, all, canary);
-	bool ok;
+	const enum dry_run_result dry_run = dry_run_on_nodes(c, all);
+	const bool is_verified = !c->allows_outage && !is_only_here(c);
+	bool ok = dry_run == ALL_CAN_LOAD;
 
-	if (c->canary && !canary) {
-		hf_change_report(c, false, c->canary, HF_NO_SUCH_NODE);
-		return false;
-	}
-	ok = (c->force && !c->applied) || dry_run_on_nodes(c, all);
-	if (!ok && !c->force) {
+	if (dry_run == SOME_CAN_NOT && !c->force)
 		hf_error("nothing was changed; with --force, nodes that can reload do so");
+	if (dry_run == REFUSED || (!ok && !c->force) ||
+	    (is_verified && !hf_change_verification_begin(verification, c, all)))
 		return false;
-	}
 	if (canary && !run_canary(c, canary))
 		return false;
 	HF_EACH_NODE (n, all) {
-		/* Skip the canary, which has reloaded. `lbctl apply` also skips unreachable nodes,
-		 * which the dry run has reported. */
-		if (n != canary && (!c->applied || hf_node_can_query(n)))
+		/* Skip the canary, which has reloaded, and unreachable nodes, which the dry run has
+		 * reported. */
+		if (n != canary && hf_node_can_query(n))
 			ok &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
 		if (!ok && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
 			return false;
 		}
 	}
-	if (ok && c->confirm_s && !is_summarized(c))
-		hf_notice("run `lbctl confirm` within %u s, or all nodes are rolled back",
-			  c->confirm_s);
-	return ok;
+	return verify_or_undo(c, all, verification) && ok;
 }
 
 /* Warns of former members that the local syncd does not list, and that the reload will therefore
@@ -292,30 +342,27 @@ static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_c
 	return true;
 }
 
-static void warn_of_consequences(const struct hf_context *c, const struct hf_cluster *all)
-{
-	HF_SCOPED char *missed = c->applied ? hf_name_unreached_nodes(all) : NULL;
-	bool was_unconfirmed = false;
-
-	HF_EACH_NODE (n, all)
-		was_unconfirmed |= n->lbnode && n->lbnode->confirm_ms;
-	if (was_unconfirmed && !c->confirm_s)
-		hf_warning("this has ended the wait for a confirmation: nothing is rolled back by "
-			   "itself any more");
-	if (missed)
-		hf_warn_if_alone(all);
-}
-
 static bool make_change(const struct hf_context *context, const struct hf_cluster *all)
 {
+	HF_SCOPED char *missed = context->applied ? hf_name_unreached_nodes(all) : NULL;
+	struct hf_change_verification verification = { .before = NULL };
 	struct hf_context c = *context;
 	bool ok;
 
+	if (c.canary && !hf_cluster_node(all, c.canary)) {
+		hf_change_report(&c, false, c.canary, HF_NO_SUCH_NODE);
+		return false;
+	}
 	c.is_multi_node = hf_has_several_lbnodes(all);
 	c.change_id = hf_change_make_id(context, all);
-	ok = may_leave_out_unlisted(&c, all) && reload_nodes(&c, all);
-	if (ok && !c.node)
-		warn_of_consequences(&c, all);
+	ok = (is_only_here(&c) || hf_reload_guard_check_unconfirmed(&c, all)) &&
+	     may_leave_out_unlisted(&c, all) && reload_nodes(&c, all, &verification);
+	hf_change_verification_free(&verification);
+	if (ok && c.confirm_s && !is_summarized(&c))
+		hf_notice("run `lbctl confirm` within %u s, or all nodes are rolled back",
+			  c.confirm_s);
+	if (ok && missed && !c.node)
+		hf_warn_if_alone(all);
 	return ok;
 }
 

@@ -146,7 +146,7 @@ struct dry_run {
 	const struct hf_config *config; /* NULL: the file is invalid */
 	struct hf_config_error error;
 	struct hf_text_digest active_digest;
-	struct hf_shared_digest digest; /* digest of the staged sections */
+	struct hf_text_digest digest; /* of `config` */
 };
 
 /* Runs in a worker thread. Parses the new configuration, and tests whether the file for a rollback
@@ -159,9 +159,8 @@ static void load_dry_run(uv_work_t *work)
 		    ? hf_staging_load(run->staging, &run->active_digest, &run->config, &run->error)
 		    : hf_config_load(run->deps->lbnode->config_path, &run->config, &run->error))
 		run->config = NULL;
-	if (run->config && run->staging)
-		run->digest =
-			hf_text_digest_make(run->config->text, run->config->text_length).shared;
+	if (run->config)
+		run->digest = hf_text_digest_make(run->config->text, run->config->text_length);
 	if (run->config && run->rollback_file.text)
 		hf_rollback_file_dry_run(&run->rollback_file);
 }
@@ -192,11 +191,16 @@ static void on_dry_run_loaded(uv_work_t *work, int status)
 	(void)status;
 	if (run->deps->lbnode->is_running) {
 		body.error = (char *)evaluate_dry_run(run);
+		body.shared = run->digest.shared.unordered;
+		body.is_rejected = run->config &&
+				   hf_merge_classify_edit(
+					   &hf_changes_rollout(run->deps->changes)->history,
+					   &run->active_digest, &run->digest) == HF_EDIT_REJECTED;
 		if (run->staging) {
 			/* After a failure, HF_STAGING_OPEN frees the staging area for another
 			 * upload or dry run. A reload needs HF_STAGING_PASSED. */
 			run->staging->state = body.error[0] ? HF_STAGING_OPEN : HF_STAGING_PASSED;
-			run->staging->digest = run->digest;
+			run->staging->digest = run->digest.shared;
 			run->staging->passed_at = hf_now();
 		}
 		hf_deferred_reply_send(&run->deferred, HF_ANSWER(DONE, done, &body));

@@ -153,12 +153,11 @@ void hf_plan_log_fallbacks(const struct hf_plan *old, const struct hf_plan *next
 		if (count == hf_plan_count_fallbacks(&old->pools[p]))
 			continue;
 		if (count)
-			hf_warning("pool %s: its source lists no usable backend, so %u that it has "
-				   "dropped serve again; see `lbctl backends`",
-				   name, count);
+			hf_notice("pool %s: it lists no usable backend, so %u that were "
+				  "removed serve; see `lbctl backends`",
+				  name, count);
 		else
-			hf_notice("pool %s: backends that its source has dropped no longer serve",
-				  name);
+			hf_notice("pool %s: removed backends no longer serve", name);
 	}
 }
 

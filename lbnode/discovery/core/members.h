@@ -39,6 +39,9 @@ struct hf_removal {
 	/* Another node was using the member as a fallback when this node learned of it. */
 	bool was_fallback_elsewhere;
 	bool has_flows; /* the member has flows on this node */
+	/* An edit has removed it while it served, and no listed member has been up since. */
+	bool may_stand_in;
+	uint32_t old_pool, old_index; /* where it was in the members before its removal */
 };
 
 struct hf_pool_member {

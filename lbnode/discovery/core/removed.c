@@ -151,7 +151,8 @@ static struct hf_pool_member make_removed_member(const struct hf_pool_members *p
  * has expired. This includes members that the pool still lists; the caller drops these
  * duplicates. */
 static int append_old_members(struct hf_pool_members *pool, const struct hf_pool_members *old,
-			      uint32_t first, uint32_t drain_ms, struct hf_ms now)
+			      uint32_t old_pool, uint32_t first, uint32_t drain_ms,
+			      struct hf_ms now)
 {
 	const bool has_same_source =
 		hf_config_is_same_discovery(&pool->config->discover, &old->config->discover);
@@ -166,6 +167,8 @@ static int append_old_members(struct hf_pool_members *pool, const struct hf_pool
 		if (!m.is_removed) {
 			m = make_removed_member(pool, old, i, drain_ms, now);
 			m.removal.check_digest = old_check_digest;
+			m.removal.old_pool = old_pool;
+			m.removal.old_index = i;
 		}
 		m.removal.is_dropped_by_source &= has_same_source;
 		m.removal.is_fallback_allowed &= has_same_source;
@@ -205,7 +208,7 @@ static int inherit_pool(struct hf_all_members *next, const struct hf_all_members
 	if (!is_unchanged && next->config == old->config)
 		mark_added(pool, old_pool);
 	/* If the list is unchanged, only the members that were already removed are carried over. */
-	err = append_old_members(pool, old_pool, is_unchanged ? old_pool->count : 0,
+	err = append_old_members(pool, old_pool, pair->old_pool, is_unchanged ? old_pool->count : 0,
 				 next->config->timeouts.drain_ms, now);
 	return err || is_unchanged ? err : hf_removed_deduplicate(pool);
 }

@@ -72,6 +72,28 @@ bool hf_fallback_can_serve(const struct hf_backend_status *s)
 	       hf_verdict_is_up(&s->verdict) && !s->has_returned_from_drain;
 }
 
+/* Whether no regular member is up, and a new one has yet to pass its check or to be discovered. */
+static bool needs_stand_ins(const struct hf_backend_status *statuses,
+			    const struct hf_pool_members *pool)
+{
+	bool has_new = !pool->count;
+
+	for (const struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+		if (!s->member.is_backup &&
+		    (hf_backend_is_up(s) || s->reason == HF_REASON_RETURNED))
+			return false;
+		has_new |= !hf_backend_is_out_of_service(s) &&
+			   hf_verdict_awaits_first_pass(&s->verdict);
+	}
+	return has_new;
+}
+
+static bool can_stand_in(const struct hf_backend_status *s)
+{
+	return s->member.removal.may_stand_in && hf_verdict_is_up(&s->verdict) &&
+	       !hf_backend_is_drained_or_disabled(&s->member, &s->override);
+}
+
 /* Sorts members in use before unused removed ones, and then by address. So all nodes get the same
  * order, even if they disagree on which members are still listed. */
 static int compare_by_use(const void *a, const void *b)
@@ -89,14 +111,16 @@ static int compare_by_use(const void *a, const void *b)
 uint32_t hf_fallback_select(struct hf_backend_status *statuses, const struct hf_pool_members *pool)
 {
 	const uint32_t first = pool->config->backend_count, total = hf_members_total(pool);
+	const bool is_source_faulty = needs_fallback(statuses, pool);
+	const bool awaits_successor = needs_stand_ins(statuses, pool);
 	uint32_t count = 0;
 
-	if (!needs_fallback(statuses, pool))
-		return 0;
 	for (uint32_t i = pool->count; i < total; i++) {
 		/* A pool can't use more members than its Maglev table has slots. */
-		statuses[i].is_fallback = hf_fallback_can_serve(&statuses[i]) &&
-					  pool->count + count < pool->config->table_size;
+		statuses[i].is_fallback =
+			((is_source_faulty && hf_fallback_can_serve(&statuses[i])) ||
+			 (awaits_successor && can_stand_in(&statuses[i]))) &&
+			pool->count + count < pool->config->table_size;
 		count += statuses[i].is_fallback;
 	}
 	if (count)

@@ -14,6 +14,9 @@
  *  - If all discovered members are drained, a backup that is up serves instead of fallbacks.
  *  - A member that was drained stays drained.
  *  - With `role: primary`, a primary that another backend has replaced never serves again.
+ *
+ * Members that an edit of the configuration has removed while they served are **stand-ins**: they
+ * are fallbacks until one of the pool's new members has passed its check, and never after that.
  */
 #ifndef HF_LBNODE_HEALTH_FALLBACK_H
 #define HF_LBNODE_HEALTH_FALLBACK_H

@@ -25,6 +25,7 @@
  *   verification.c        whether a new or changed check passes on this node
  *   restore.c             the verdicts from before a restart
  *   removed_members.c     which removed backends are still needed
+ *   stand_ins.c           which removed backends may stand in for new ones
  *   checkers.c            which nodes check a backend
  *   internal.c            what all of them use
  */
@@ -186,6 +187,12 @@ bool hf_removed_is_fallback_candidate(const struct hf_health_target *t, struct h
 /* Call it when the pool's weights have been computed. */
 void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_backend_status *statuses, struct hf_ms now);
+
+/* stand_ins.c */
+/* Call it with the next members, before they are set. */
+void hf_stand_ins_mark(const struct hf_health *h, struct hf_all_members *members);
+/* Call it every second for each pool. */
+void hf_stand_ins_update(struct hf_health *h, struct hf_pool_members *pool);
 
 /* override_renames.c */
 /* Moves overrides to the new names of backends that a configuration edit has renamed. Returns 0,

@@ -32,7 +32,8 @@
 static bool is_needed_here(const struct hf_health_target *t, const struct hf_pool_member *m,
 			   struct hf_ms now)
 {
-	return m->removal.has_flows || (t && hf_removed_is_fallback_candidate(t, now));
+	return m->removal.has_flows || m->removal.may_stand_in ||
+	       (t && hf_removed_is_fallback_candidate(t, now));
 }
 
 bool hf_removed_is_fallback_candidate(const struct hf_health_target *t, struct hf_ms now)
@@ -227,6 +228,7 @@ int hf_health_add_removed(const struct hf_health *h, struct hf_all_members *memb
 	struct hf_pool_member m;
 	int err = 0;
 
+	hf_stand_ins_mark(h, members);
 	for (uint64_t cursor = 0; !err && (entry = hf_kv_next(h->store, &cursor));) {
 		struct hf_pool_members *pool = read_unknown_member(h, members, entry, &m, now);
 
@@ -276,8 +278,9 @@ void hf_health_update_removed(struct hf_health *h, struct hf_all_members *member
 	uint32_t quota = remaining_entry_quota(h);
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++) {
-		const struct hf_pool_members *pool = &members->pools[p];
+		struct hf_pool_members *pool = &members->pools[p];
 
+		hf_stand_ins_update(h, pool);
 		for (uint32_t i = pool->count; i < hf_members_total(pool); i++) {
 			struct hf_pool_member *m = &pool->member[i];
 

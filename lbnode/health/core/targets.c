@@ -125,6 +125,9 @@ static bool is_used_unlisted(const struct hf_health_target *t)
 static bool has_serving_old_backend(const struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_config_pool *old_pool)
 {
+	for (uint32_t i = pool->count; i < hf_members_total(pool); i++)
+		if (pool->member[i].removal.may_stand_in)
+			return true;
 	for (const struct hf_pool_member *m = pool->member; m < pool->member + pool->count; m++) {
 		const struct hf_health_target *old = find_old_target(h, pool->config, old_pool, m);
 		const struct hf_override override =

@@ -15,7 +15,7 @@
 #include "lbnode/health/core/internal.h"
 #include "lib/config/digest.h"
 
-#define FIRST_PROBE_SPREAD_MS 1000 /* the first probes are spread over this time */
+#define FIRST_PROBE_SPREAD_MS 250  /* the first probes are spread over this time */
 #define RETRY_INTERVAL_MS     1000 /* wait after a failure */
 /* How long failures are retried: as long as a canary waits for the result. */
 #define RETRY_DURATION_MS 20000

@@ -55,6 +55,29 @@ static const char *evaluate(void)
 	return conclude(&r);
 }
 
+static int judge_pool(void)
+{
+	struct hf_pool_outlook outlook = { .state = HF_OUTLOOK_UNKNOWN };
+
+	hf_evidence_judge_pool(&outlook, &before.node, &now.node, "");
+	return outlook.state;
+}
+
+static void a_pool_works_once_one_listed_backend_passes(void **state)
+{
+	(void)state;
+	now.b[0].state = now.b[1].state = "up";
+	now.v[1].failures = 3;
+	assert_int_equal(judge_pool(), HF_OUTLOOK_WORKS);
+	now.v[0].passed = false;
+	now.v[0].failures = 1;
+	assert_int_equal(judge_pool(), HF_OUTLOOK_AWAITED);
+	now.v[0].failures = 3;
+	assert_int_equal(judge_pool(), HF_OUTLOOK_FAILS);
+	now.v[0].passed = now.b[0].fallback = true;
+	assert_int_equal(judge_pool(), HF_OUTLOOK_FAILS);
+}
+
 static void a_changed_check_must_pass_unless_its_backend_was_down(void **state)
 {
 	(void)state;
@@ -136,6 +159,7 @@ static void a_silent_service_counts_only_where_probes_work(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
+		cmocka_unit_test_setup(a_pool_works_once_one_listed_backend_passes, begin),
 		cmocka_unit_test_setup(a_changed_check_must_pass_unless_its_backend_was_down,
 				       begin),
 		cmocka_unit_test_setup(a_pool_needs_exactly_one_primary, begin),

@@ -6,6 +6,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbctl/changes/edit_guard.h"
 #include "lib/base/format.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
@@ -242,6 +243,48 @@ static void a_pool_gets_overrides_only_with_a_service(void **state)
 	expect_no(split, "does not apply");
 }
 
+static bool is_refused(const char *text)
+{
+	const struct hf_config *next = load(text);
+	struct hf_comparison c;
+	char *refusal;
+	bool has_refusal;
+
+	assert_true(hf_comparison_init(&c, NULL, NULL, &r.node, next));
+	refusal = hf_edit_guard_check(&c);
+	has_refusal = refusal;
+	free(refusal);
+	hf_comparison_destroy(&c);
+	hf_config_free(next);
+	return has_refusal;
+}
+
+static void an_edit_must_not_move_a_check_to_another_service(void **state)
+{
+#define WITH_CHECK(services, port) YAML(services, P(web, "check: {type: tcp" port "}, ", A B))
+	(void)state;
+	run(WITH_CHECK(S(80, web) S(81, web), ""));
+	assert_true(is_refused(WITH_CHECK(S(443, web) S(80, web) S(81, web), "")));
+	assert_true(is_refused(WITH_CHECK(S(81, web) S(80, web), "")));
+	assert_true(is_refused(WITH_CHECK(S(81, web), "")));
+	assert_false(is_refused(WITH_CHECK(S(443, web) S(80, web), ", port: 80")));
+	assert_false(is_refused(WITH_CHECK(S(80, web) S(443, web), "")));
+	assert_false(is_refused(WITH_CHECK(S(8080, web) S(81, web), "")));
+}
+
+static void an_edit_must_not_take_the_last_working_backend(void **state)
+{
+	(void)state;
+	run(WEB("", A B));
+	assert_false(is_refused(WEB("", A)));
+	disable_first("web/a");
+	assert_true(is_refused(WEB("", A)));
+	assert_true(is_refused(WEB("", A "{name: b, address: 192.0.2.2, drained: true}")));
+	assert_false(is_refused(YAML(S(81, web), P(web, "", A))));
+	r.backends[1].state = "down";
+	assert_false(is_refused(WEB("", A)));
+}
+
 static void a_rename_drains_nothing(void **state)
 {
 	const char *renamed = "service 0 ~ 203.0.113.10 port 80 tcp: pool shop instead of web; "
@@ -301,6 +344,8 @@ int main(void)
 		cmocka_unit_test(another_server_becomes_active),
 		cmocka_unit_test(a_vip_is_withdrawn),
 		cmocka_unit_test(a_pool_gets_overrides_only_with_a_service),
+		cmocka_unit_test(an_edit_must_not_move_a_check_to_another_service),
+		cmocka_unit_test(an_edit_must_not_take_the_last_working_backend),
 		cmocka_unit_test(a_rename_drains_nothing),
 		cmocka_unit_test(a_change_behind_another_key_is_reported),
 		cmocka_unit_test(nodes_are_compared_by_effective_values),

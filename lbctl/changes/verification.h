@@ -1,0 +1,32 @@
+/* SPDX-License-Identifier: BSD-2-Clause */
+/*
+ * Verifies a change of the configuration: each service that worked before it, and that it keeps,
+ * must work afterwards. A service works if a listed backend of its pool passes the pool's check.
+ * A pool may have no check, or check another port. So a service that gets all new servers must
+ * also answer a probe, if it did before.
+ */
+#ifndef HF_LBCTL_CHANGES_VERIFICATION_H
+#define HF_LBCTL_CHANGES_VERIFICATION_H
+
+#include "lbctl/changes/change.h"
+
+struct hf_change_verification {
+	struct hf_cluster *before; /* one node, the observer */
+	/* For each of its services: it has answered a probe, and must do so again. */
+	bool *needs_probe;
+	bool has_edited_file; /* the local node's file differs from what that node runs */
+};
+
+/* Records what works now. Returns false, and prints why, if the change would certainly do harm
+ * (edit_guard.h). Free the verification in both cases. */
+bool hf_change_verification_begin(struct hf_change_verification *verification,
+				  const struct hf_context *context, const struct hf_cluster *all);
+
+/* Call it when the nodes have reloaded. Returns what has stopped working, which the caller frees;
+ * or NULL. */
+char *hf_change_verification_finish(const struct hf_change_verification *verification,
+				    const struct hf_context *context);
+
+void hf_change_verification_free(struct hf_change_verification *verification);
+
+#endif
