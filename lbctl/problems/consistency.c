@@ -14,18 +14,27 @@
 #define MAX_CLOCK_SKEW_S 5
 #define SETTLE_S	 5
 
+static bool may_ranges_differ(const struct hf_cluster *c)
+{
+	HF_EACH_NODE (n, c)
+		if (n->lbnode && !n->lbnode->shared)
+			return true;
+	return false;
+}
+
 /* Writes the node's value of the property that problem `code` is about, such as the digest of its
  * configuration. Writes nothing if that is unknown, or for the configuration and tables of a
  * drained node, which may differ. */
-static void format_compared_value(const struct hf_node *n, Holdfast__Problem code,
-				  char value[VALUE_SIZE])
+static void format_compared_value(const struct hf_cluster *c, const struct hf_node *n,
+				  Holdfast__Problem code, char value[VALUE_SIZE])
 {
 	const Holdfast__NodeFacts *f = n->lbnode && !n->lbnode->draining ? n->lbnode : NULL;
+	const uint64_t settings = !f ? 0 : may_ranges_differ(c) ? f->settings : f->shared;
 
 	if (code == HOLDFAST__PROBLEM__CONFIGS_DIFFER && f)
 		snprintf(value, VALUE_SIZE, "%" PRIx64, f->config);
-	if (code == HOLDFAST__PROBLEM__SETTINGS_DIFFER && f && f->shared)
-		snprintf(value, VALUE_SIZE, "%" PRIx64, f->shared);
+	if (code == HOLDFAST__PROBLEM__SETTINGS_DIFFER && settings)
+		snprintf(value, VALUE_SIZE, "%" PRIx64, settings);
 	if (code == HOLDFAST__PROBLEM__TABLES_DIFFER && f)
 		snprintf(value, VALUE_SIZE, "%" PRIx64, f->tables);
 	if (code == HOLDFAST__PROBLEM__OWNERS_DIFFER && n->syncd)
@@ -46,7 +55,7 @@ static bool compare_nodes(struct hf_problems *problems, const struct hf_cluster 
 	uint32_t groups = 0;
 
 	for (uint32_t i = 0; i < c->count; i++)
-		format_compared_value(&c->nodes[i], code, values[i]);
+		format_compared_value(c, &c->nodes[i], code, values[i]);
 	for (uint32_t i = 0; i < c->count; i++) {
 		if (!values[i][0])
 			continue;

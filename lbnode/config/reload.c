@@ -33,6 +33,7 @@
 #include "lib/config/budget.h"
 #include "lib/daemon/fixed_keys.h"
 #include "lib/daemon/signals.h"
+#include "lib/config/digest.h"
 
 #define POLL_INTERVAL_MS 100
 #define ADDRESS_CHECK_MS 1000
@@ -49,6 +50,13 @@ int hf_reload_load_files_at_start(struct hf_reload *r, const struct hf_lbnode *l
 		       ?: hf_load_watched_files(lbnode->instance, lbnode->config, NULL);
 }
 
+static uint64_t digest_settings(const struct hf_config *config, const struct hf_text_digest *text)
+{
+	return config->vip_range_count
+		       ? hf_config_shared_digest(config->text, config->text_length, "vip_ranges")
+		       : text->shared.unordered;
+}
+
 void hf_reload_init(struct hf_reload *r, const struct hf_reload_deps *deps)
 {
 	const struct hf_config *config = deps->lbnode->config;
@@ -56,6 +64,7 @@ void hf_reload_init(struct hf_reload *r, const struct hf_reload_deps *deps)
 	r->deps = *deps;
 	r->applied_at = hf_now();
 	r->active_digest = hf_text_digest_make(config->text, config->text_length);
+	r->active_settings = digest_settings(config, &r->active_digest);
 }
 
 void hf_reload_close(struct hf_reload *r)
@@ -194,6 +203,7 @@ static void finish_reload(struct hf_reload *r, int err)
 	} else {
 		r->applied_at = hf_now();
 		r->active_digest = r->next_digest;
+		r->active_settings = r->next_settings;
 		hf_planner_log(r->deps.planner, "reloaded");
 	}
 	r->is_reloading = false;
@@ -250,6 +260,7 @@ static void digest_next_config(struct hf_reload *r)
 		r->active_digest.bytes == hf_text_digest_bytes(next->text, next->text_length)
 			? r->active_digest
 			: hf_text_digest_make(next->text, next->text_length);
+	r->next_settings = digest_settings(next, &r->next_digest);
 	r->summary[0] = '\0';
 	if (hf_text_edit_digest(&r->active_digest, &r->next_digest))
 		hf_config_summarize(current->text, current->text_length, next->text,

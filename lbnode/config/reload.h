@@ -46,10 +46,13 @@ struct hf_reload {
 	const char *path;
 	const struct hf_config *next;
 	struct hf_text_digest next_digest;
+	uint64_t next_settings;
 	/* The last reload: */
 	char error[512];	 /* why it was refused; "": it succeeded, or there was none */
 	struct hf_ms applied_at; /* when the active configuration was applied */
 	struct hf_text_digest active_digest; /* digests of the active configuration's text */
+	/* Digest of its shared sections without `vip_ranges`, in which nodes may differ. */
+	uint64_t active_settings;
 	/* How the active configuration differs from the previous one. */
 	char summary[HF_SUMMARY_SIZE];
 	/* Called when the reload ends. */

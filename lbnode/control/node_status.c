@@ -111,9 +111,8 @@ static bool is_recent(struct hf_ms time)
 	return hf_now().ms - time.ms < RECENT_MS;
 }
 
-/* Whether the cluster-wide sections of this node's configuration may differ from other nodes'
- * without a warning in `lbctl status`. */
-static bool may_shared_sections_differ(const struct hf_config *config)
+/* Whether this node's `vip_ranges` may differ from other nodes'. */
+static bool may_ranges_differ(const struct hf_config *config)
 {
 	/* A node that has a VIP range, but does not announce it by ARP, leaves those VIPs to other
 	 * nodes on purpose. */
@@ -173,9 +172,10 @@ static void fill_settings(const struct hf_node_status_deps *deps, Holdfast__Node
 	to->clock_s = (uint64_t)time(NULL);
 	to->config = hf_config_digest(deps->lbnode->config);
 	/* lbctl does not compare a digest of 0. */
-	to->shared = may_shared_sections_differ(deps->lbnode->config)
+	to->shared = may_ranges_differ(deps->lbnode->config)
 			     ? 0
 			     : deps->reload->active_digest.shared.unordered;
+	to->settings = deps->reload->active_settings;
 	to->tables = plan->digest;
 	to->services = plan->config->service_count;
 	to->reloaded_ms = hf_now().ms - deps->reload->applied_at.ms;

@@ -244,7 +244,7 @@ uint64_t hf_config_check_digest(const struct hf_config_check *c)
 	return hf_config_hash_end(&hash);
 }
 
-uint64_t hf_config_shared_digest(const char *text, size_t length)
+uint64_t hf_config_shared_digest(const char *text, size_t length, const char *ignored)
 {
 	struct hf_config_values values = { NULL, 0 };
 	struct hf_config_hash hash;
@@ -259,6 +259,8 @@ uint64_t hf_config_shared_digest(const char *text, size_t length)
 	}
 	hf_config_hash_init(&hash);
 	for (uint32_t i = 0; !err && i < values.count; i++) {
+		if (ignored && strncmp(values.list[i].path, ignored, strlen(ignored)) == 0)
+			continue;
 		hash_text(&hash, values.list[i].path);
 		hash_text(&hash, values.list[i].text);
 	}

@@ -32,7 +32,7 @@ uint64_t hf_config_hash_end(struct hf_config_hash *hash);
 uint64_t hf_config_check_digest(const struct hf_config_check *check);
 
 /* Returns a digest of all values in the sections that all nodes share (lib/config/sections.h), or 0
- * if the text can't be parsed. */
-uint64_t hf_config_shared_digest(const char *text, size_t length);
+ * if the text can't be parsed. It leaves out the section `ignored`, which may be NULL. */
+uint64_t hf_config_shared_digest(const char *text, size_t length, const char *ignored);
 
 #endif

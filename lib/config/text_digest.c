@@ -61,7 +61,7 @@ struct hf_text_digest hf_text_digest_make(const char *text, size_t length)
 	struct hf_yaml_node *root = NULL;
 
 	if (hf_yaml_parse(&file, &root) == 0 && root && root->type == HF_YAML_SECTION) {
-		digest.shared.unordered = hf_config_shared_digest(text, length);
+		digest.shared.unordered = hf_config_shared_digest(text, length, NULL);
 		sum_sections(root, &digest);
 	}
 	hf_yaml_free(root);

@@ -645,6 +645,13 @@ static void what_is_no_nodes_own_is_told_once(void **state)
 	b.lbnode.tables++;
 	must_tell("", "different configurations (of services, pools or backends): a against b");
 
+	a.lbnode.shared = 0; /* its vip_ranges may differ, but nothing else */
+	a.lbnode.settings = b.lbnode.settings = b.lbnode.shared = 1;
+	must_tell_nothing();
+	a.lbnode.settings = b.lbnode.shared = 1;
+	b.lbnode.settings = 2;
+	must_tell("", "different settings");
+
 	b.lbnode.tables++;
 	must_tell("", "though their configurations are equal");
 	b.lbnode.tables++; /* it has not followed the last verdict yet */
