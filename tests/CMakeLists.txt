@@ -304,7 +304,7 @@ hf_test(unit lbhost/census holdfast)
 target_sources(census_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/load/census.c ${host_results})
 add_executable(sim_passive sim/passive/main.c sim/passive/node.c sim/passive/servers.c ${host_results})
 target_link_libraries(sim_passive PRIVATE health_node sync_core lbnode_passive_core seed m)
-add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/config_commands.c
+add_executable(sim_state sim/state/cases.c sim/state/commands.c sim/state/config_commands.c sim/state/copies.c
                sim/state/faults.c sim/state/layout.c sim/state/main.c sim/state/node.c sim/state/override_commands.c
                sim/state/verdict.c sim/state/world.c)
 target_link_libraries(sim_state PRIVATE health_node sim lbnode_announce_core lbnode_config_core lbctl_config)

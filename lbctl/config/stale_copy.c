@@ -35,9 +35,9 @@ static bool has_item(const struct hf_config_value *v, const char *wanted)
 {
 	const size_t length = measure_item(wanted);
 
-	EACH_ITEM(item, v)
-	if (measure_item(item) == length && memcmp(item, wanted, length) == 0)
-		return true;
+	EACH_ITEM (item, v)
+		if (measure_item(item) == length && memcmp(item, wanted, length) == 0)
+			return true;
 	return false;
 }
 
@@ -48,12 +48,12 @@ static bool has_change(const struct key_versions *k)
 		return true;
 	if (is_same(k->file, k->base) || !k->running)
 		return false;
-	EACH_ITEM(item, k->running)
-	if (!has_item(k->file, item) && !has_item(k->base, item))
-		return false;
-	EACH_ITEM(item, k->base)
-	if (has_item(k->file, item) && !has_item(k->running, item))
-		return false;
+	EACH_ITEM (item, k->running)
+		if (!has_item(k->file, item) && !has_item(k->base, item))
+			return false;
+	EACH_ITEM (item, k->base)
+		if (has_item(k->file, item) && !has_item(k->running, item))
+			return false;
 	return true;
 }
 
@@ -70,6 +70,18 @@ static bool is_change_kept(const struct key_versions *k)
 {
 	return (is_written(k->base) || is_written(k->running)) && !strstr(k->path, "].name") &&
 	       has_change(k);
+}
+
+static bool is_single(const struct hf_config_value *v)
+{
+	return v && !v->text[measure_item(v->text)];
+}
+
+/* A file that gives a single value a third one loses that change, but on purpose. */
+static bool is_change_overlooked(const struct key_versions *k)
+{
+	return is_change_lost(k) && (is_same(k->file, k->base) || !is_single(k->base) ||
+				     !is_single(k->running) || !is_single(k->file));
 }
 
 /* Returns the first key that has changed since `base` and passes the test, or NULL. */
@@ -92,14 +104,16 @@ static const char *find_changed_key(const struct hf_copy_facts *f,
 
 /* Whether the last apply was of an earlier state of this very file. That needs the same author and
  * base. Since colleagues may both be root, it also needs the same path, or else a sign that the
- * file comes from a pipeline: it builds on the changes since its base, or reverts exactly to it. */
+ * file comes from a pipeline: it builds on the changes since its base, sets all their keys itself,
+ * or reverts exactly to it. */
 static bool continues_last_apply(const struct hf_copy_facts *f)
 {
 	if (!f->running.lineage || f->running.lineage != f->next.lineage)
 		return false;
 	return (f->next.place && f->next.place == f->running.place) || !f->base_values ||
 	       hf_shared_digest_equal(f->next.digest, f->file.digest) ||
-	       find_changed_key(f, f->base_values, is_change_kept);
+	       find_changed_key(f, f->base_values, is_change_kept) ||
+	       !find_changed_key(f, f->base_values, is_change_overlooked);
 }
 
 struct hf_copy_verdict hf_copy_evaluate(const struct hf_copy_facts *f)

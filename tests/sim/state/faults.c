@@ -59,7 +59,7 @@ static void draw_command(struct node *n)
 
 	switch (draw(18)) {
 	case 0:
-		command_apply(n, 0);
+		command_apply_copy(n);
 		return;
 	case 1:
 		command_apply(n, 0);

@@ -232,6 +232,9 @@ bool was_reloaded(uint64_t text); /* in that way */
 void reload_comment(struct node *n);
 void reload_own_edit(struct node *n);
 
+/* copies.c */
+void command_apply_copy(struct node *at);
+
 /* faults.c */
 void unplug(struct node *n);
 void heal_network(void);

@@ -64,11 +64,11 @@ static void a_copy_may_not_undo_or_overwrite_a_later_change(void **state)
 	for (enum source s = OTHER_AUTHOR; s <= SAME_AUTHOR; s++) {
 		assert_true(is_stale(s, BASE, POOL_OF(A), POOL_OF(A_AT(5) B)));
 		assert_true(is_stale(s, BASE, POOL_OF(A B C), POOL_OF(A_AT(5) B)));
-		assert_true(is_stale(s, BASE, POOL_OF(A_AT(7) B), POOL_OF(A_AT(5) B)));
 		assert_true(is_stale(s, BASE, POOL_OF(A_AT(7) B), POOL_OF(B)));
 		assert_true(is_stale(s, BASE, POOL_OF(A B C),
 				     POOL_OF(A B "{name: c, address: 192.0.2.4}")));
 	}
+	assert_true(is_stale(OTHER_AUTHOR, BASE, POOL_OF(A_AT(7) B), POOL_OF(A_AT(5) B)));
 	assert_true(is_stale(OTHER_AUTHOR, BASE, POOL_OF(A), BASE));
 	assert_true(is_stale(OTHER_AUTHOR, NULL, POOL_OF(A), POOL_OF(A C)));
 	assert_true(is_stale(OTHER_AUTHOR, FILE_WITH("", "active: one", A B),
@@ -106,6 +106,7 @@ static void a_pipeline_may_keep_an_old_comment(void **state)
 {
 	(void)state;
 	assert_false(is_stale(SAME_AUTHOR, BASE, POOL_OF(A_AT(7) B C), POOL_OF(A B C)));
+	assert_false(is_stale(SAME_AUTHOR, BASE, POOL_OF(A_AT(7) B), POOL_OF(A_AT(5) B)));
 	assert_false(is_stale(SAME_AUTHOR, BASE, POOL_OF(A), BASE));
 	assert_false(is_stale(SAME_AUTHOR, NULL, POOL_OF(A), POOL_OF(B)));
 }
