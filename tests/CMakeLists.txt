@@ -391,6 +391,7 @@ sim_test(balance $<TARGET_FILE:sim_balance> --seeds 1-30)
 sim_test(state_cases $<TARGET_FILE:sim_state>)
 sim_test(state $<TARGET_FILE:sim_state> --seeds 1-12)
 sim_test(state_after_a_wrong_clock $<TARGET_FILE:sim_state> --seeds 2936-2936) # syncd refuses a verdict with the right date
+sim_test(state_renewed_by_a_wrong_clock $<TARGET_FILE:sim_state> --seeds 1325825981-1325825981) # a drain's time is set again
 # Each run of these draws another size and other seeds, and first prints the command that repeats it.
 sim_test(drawn_soak $<TARGET_FILE:sim_soak> --draw 3-40 --minutes 8)
 sim_test(drawn_health $<TARGET_FILE:sim_health> --draw 3-40 --minutes 10)

@@ -213,6 +213,7 @@ static void encode_part(struct part_message *part, const struct hf_override *o)
 	to->server = o->server;
 	to->moved = o->is_moved;
 	to->forget_at = o->forget_at.tenths;
+	to->renewed_at = o->renewed_at.tenths;
 }
 
 static bool fits_in_entry(const Holdfast__Override *body)
@@ -304,7 +305,8 @@ static bool decode_part(const struct hf_kv_entry *entry, const Holdfast__Overrid
 				   .is_forced = from->forced,
 				   .server = from->server,
 				   .is_moved = from->moved,
-				   .forget_at = { from->forget_at } };
+				   .forget_at = { from->forget_at },
+				   .renewed_at = { from->renewed_at } };
 	snprintf(o->target, sizeof(o->target), "%.*s", entry->key_length - offset,
 		 entry->key + offset);
 	if (strcmp(from->hold, HF_HOLD_PLAIN) != 0)

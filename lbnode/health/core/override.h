@@ -36,8 +36,9 @@ struct hf_override {
 	uint32_t weight;	 /* for HF_OVERRIDE_WEIGHT: 1 to HF_MAGLEV_WEIGHT_MAX */
 	struct hf_stamp expires; /* on the cluster's clock; 0: never */
 	uint64_t set_at;	 /* when it was created, in ms since 1970 on the cluster's clock */
-	uint64_t version;	 /* orders the overrides of one backend; 0: this struct is empty */
-	uint8_t kv_kind;	 /* the kind of its entry, which a tombstone's action can't tell */
+	struct hf_stamp renewed_at; /* when a repetition set `expires`; 0: never */
+	uint64_t version; /* orders the overrides of one backend; 0: this struct is empty */
+	uint8_t kv_kind;  /* the kind of its entry, which a tombstone's action can't tell */
 	/* Version of the previous override that the author knew; 1: there was none; 0: unknown. */
 	uint64_t replaces;
 	/* Hash of the address that the target stood for (hf_config_target_address_hash()), since a

@@ -146,14 +146,18 @@ static bool outlasts(const struct hf_override *a, const struct hf_override *b)
 
 /* A drain or disable that is set again keeps its start, so that flows get no more time. Another
  * author can only prolong it, and a repetition without a reason keeps the first one. */
-static void merge_repetition(struct hf_override *next, const struct hf_override *first)
+static void merge_repetition(struct hf_override *next, const struct hf_override *first,
+			     struct hf_stamp now)
 {
 	const bool is_same_author = strcmp(next->author, first->author) == 0;
 	const bool keeps_first = !is_same_author && outlasts(first, next);
 
 	next->set_at = first->set_at;
 	next->is_forced |= first->is_forced;
+	if (next->expires.tenths)
+		next->renewed_at = now;
 	if (keeps_first) {
+		next->renewed_at = first->renewed_at;
 		next->expires = first->expires;
 		memcpy(next->author, first->author, sizeof(next->author));
 	}
@@ -177,7 +181,7 @@ static int put_override(struct hf_health *h, struct hf_override o, struct hf_ms 
 	o.replaces = MAX(parts.decision.version, 1);
 	if (hf_override_is_drain_or_disable(&o) && o.action == part->action && !o.is_automatic &&
 	    hf_override_is_in_force(part, hf_shared_stamp(h->shared, now)))
-		merge_repetition(&o, part);
+		merge_repetition(&o, part, hf_shared_stamp(h->shared, now));
 	*part = o;
 	return hf_overrides_publish(h, &parts, hf_override_find_entry(h->store, &o),
 				    hf_shared_self_id(h->shared), now);
@@ -275,17 +279,29 @@ const struct hf_override_conflict *hf_health_last_conflict(const struct hf_healt
 	return &h->conflict;
 }
 
+/* Returns the time from which the expiry was counted, in ms since 1970. */
+static uint64_t dated_at(const struct hf_override *o)
+{
+	return o->renewed_at.tenths ? hf_stamp_to_ms(o->renewed_at) : o->set_at;
+}
+
 static bool is_dated_in_future(const struct hf_override *o, struct hf_stamp stamp)
 {
-	return o->set_at > hf_stamp_to_ms(stamp) + CLOCK_JUMP_MS;
+	return MAX(dated_at(o), o->set_at) > hf_stamp_to_ms(stamp) + CLOCK_JUMP_MS;
+}
+
+static void shift_stamp(struct hf_stamp *stamp, int64_t by_stamps)
+{
+	if (stamp->tenths)
+		stamp->tenths = MIN(MAX(stamp->tenths + by_stamps, 1), UINT32_MAX);
 }
 
 /* Shifts the override's times by `by_stamps` tenths of a second. */
 static void redate(struct hf_override *o, int64_t by_stamps)
 {
 	o->set_at = MAX((int64_t)o->set_at + by_stamps * HF_STAMP_MS, (int64_t)HF_STAMP_EPOCH_MS);
-	if (o->expires.tenths)
-		o->expires.tenths = MIN(MAX(o->expires.tenths + by_stamps, 1), UINT32_MAX);
+	shift_stamp(&o->expires, by_stamps);
+	shift_stamp(&o->renewed_at, by_stamps);
 	o->version += VERSION_BUMP_REDATED;
 }
 
@@ -318,7 +334,10 @@ static bool adjust_for_jump(struct hf_override *o, const struct clock_change *cl
 static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_change *clock_change)
 {
 	if (clock_change->is_clock_trusted && is_dated_in_future(o, clock_change->to)) {
-		redate(o, -(int64_t)(o->set_at - hf_stamp_to_ms(clock_change->to)) / HF_STAMP_MS);
+		const uint64_t now = hf_stamp_to_ms(clock_change->to), start = MIN(o->set_at, now);
+
+		redate(o, -(int64_t)(MAX(dated_at(o), now) - now) / HF_STAMP_MS);
+		o->set_at = start;
 		return true;
 	}
 	/* A tombstone is final. So with an untrusted clock, only an override that this node has
