@@ -187,7 +187,8 @@ static const char *find_refusal(const struct hf_health *health,
 				const Holdfast__OverrideSet *request, const struct hf_override *o)
 {
 	const struct hf_override first = read_decision(shared, o);
-	const struct hf_outage outage = hf_outage_guard_check(health, o, request->evidence);
+	const struct hf_outage outage =
+		hf_outage_guard_check(health, o, request->evidence, hf_now());
 
 	if (first.action && o->hold[0] && strcmp(first.author, o->author) != 0)
 		return hf_scratch_copy(HF_FORMAT("nothing was changed, because %s has the hold %s; "

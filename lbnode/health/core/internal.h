@@ -188,6 +188,10 @@ bool hf_removed_is_fallback_candidate(const struct hf_health_target *t, struct h
 void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_members *pool,
 				    const struct hf_backend_status *statuses, struct hf_ms now);
 
+/* pool_status.c */
+/* Whether the verdict that this node acts on is "up". One that may be cut off withholds its own. */
+bool hf_health_is_up_here(const struct hf_health *h, uint64_t key, struct hf_ms now);
+
 /* stand_ins.c */
 /* Call it with the next members, before they are set. */
 void hf_stand_ins_mark(const struct hf_health *h, struct hf_all_members *members);

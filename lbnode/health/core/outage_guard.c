@@ -42,7 +42,8 @@ static enum ability judge_by_probes(const Holdfast__GuardEvidence *e, const char
 
 /* Goes by the KV store, since the plan may lack an override that was set a moment ago. */
 static enum ability judge_member(const struct hf_health *h, const Holdfast__GuardEvidence *e,
-				 const struct hf_config_pool *pool, const struct hf_pool_member *m)
+				 const struct hf_config_pool *pool, const struct hf_pool_member *m,
+				 struct hf_ms now)
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
 	const struct hf_health_target *t = hf_health_lookup_target(h, key);
@@ -53,7 +54,9 @@ static enum ability judge_member(const struct hf_health *h, const Holdfast__Guar
 	if (hf_backend_is_drained_or_disabled(m, &override) ||
 	    (m->is_removed && !(t && t->is_fallback)) || (t && !hf_verdict_is_up(&verdict)))
 		return UNABLE;
-	return probed == WORKING && t && t->pending.reason ? DOUBTFUL : probed;
+	if (probed == WORKING && t && (t->pending.reason || !hf_health_is_up_here(h, key, now)))
+		return DOUBTFUL;
+	return probed;
 }
 
 static bool has_service(const struct hf_config *config, uint32_t pool)
@@ -75,7 +78,7 @@ static bool takes_last_node(const struct hf_health *h, const Holdfast__GuardEvid
 
 static struct hf_outage check_pool(const struct hf_health *h, const struct hf_override *o,
 				   const Holdfast__GuardEvidence *e,
-				   const struct hf_pool_members *pool)
+				   const struct hf_pool_members *pool, struct hf_ms now)
 {
 	const struct hf_pool_member *lost = NULL;
 	bool keeps_server = false;
@@ -84,7 +87,7 @@ static struct hf_outage check_pool(const struct hf_health *h, const struct hf_ov
 		return (struct hf_outage){ .pool = NULL };
 	for (uint32_t i = 0; i < hf_members_total(pool) && !keeps_server; i++) {
 		const struct hf_pool_member *m = &pool->member[i];
-		const enum ability ability = judge_member(h, e, pool->config, m);
+		const enum ability ability = judge_member(h, e, pool->config, m, now);
 
 		if (!is_taken_out(o, e, pool->config, m))
 			keeps_server = ability == WORKING;
@@ -97,12 +100,12 @@ static struct hf_outage check_pool(const struct hf_health *h, const struct hf_ov
 }
 
 struct hf_outage hf_outage_guard_check(const struct hf_health *h, const struct hf_override *o,
-				       const Holdfast__GuardEvidence *e)
+				       const Holdfast__GuardEvidence *e, struct hf_ms now)
 {
 	const struct hf_config *config = h->members->config;
 
 	for (uint32_t i = 0; i < config->pool_count && hf_override_is_drain_or_disable(o); i++) {
-		const struct hf_outage outage = check_pool(h, o, e, &h->members->pools[i]);
+		const struct hf_outage outage = check_pool(h, o, e, &h->members->pools[i], now);
 
 		if (outage.pool && has_service(config, i))
 			return outage;

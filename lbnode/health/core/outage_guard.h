@@ -21,7 +21,7 @@ struct hf_outage {
 /* Returns what would stop working if the override were set. `evidence` may be NULL. */
 struct hf_outage hf_outage_guard_check(const struct hf_health *health,
 				       const struct hf_override *override,
-				       const Holdfast__GuardEvidence *evidence);
+				       const Holdfast__GuardEvidence *evidence, struct hf_ms now);
 
 /* Drains the backends of a node whose drain has just been set. That node would do so itself, but
  * the guard must count them out for the very next command. */

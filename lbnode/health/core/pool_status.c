@@ -44,6 +44,14 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	return verdict;
 }
 
+bool hf_health_is_up_here(const struct hf_health *h, uint64_t key, struct hf_ms now)
+{
+	bool is_local_verdict;
+	const struct hf_verdict verdict = current_verdict(h, key, &is_local_verdict, now);
+
+	return hf_verdict_is_up(&verdict);
+}
+
 /* Fills in the inputs for the state and weight of the pool's i-th member, from the KV store and
  * this node's checks. */
 static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_members *pool,

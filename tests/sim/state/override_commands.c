@@ -117,7 +117,7 @@ void command_override(struct node *at, uint32_t subject, uint32_t seconds, bool 
 	probe_backends(&e, decider);
 	if (names_node)
 		describe_node(&e, at, decider);
-	outage = hf_outage_guard_check(decider->health, &o, &e.message);
+	outage = hf_outage_guard_check(decider->health, &o, &e.message, now_at(decider));
 	if (outage.server && working > 1 && !decider->is_unplugged)
 		sim_break(world.sim, "%s is protected, although another backend works", o.target);
 	if (outage.pool && !allows_outage)

@@ -4,6 +4,7 @@
 
 #include <stdio.h>
 
+#include "tests/health_node.h"
 #include "tests/unit/health/cluster.h"
 #include "tests/unit/unit.h"
 
@@ -19,7 +20,7 @@ static Holdfast__GuardEvidence evidence;
 static bool is_refused(const char *target, struct hf_override o)
 {
 	snprintf(o.target, sizeof(o.target), "%s", target);
-	return hf_outage_guard_check(node_health(0), &o, &evidence).pool;
+	return hf_outage_guard_check(node_health(0), &o, &evidence, cluster_now()).pool;
 }
 
 static void fail_server(int server)
@@ -39,6 +40,20 @@ static void the_last_server_stays_unless_it_is_down_too(void **state)
 	assert_false(is_refused("web/b", drain));
 	fail_server(1);
 	assert_false(is_refused("web/a", drain));
+}
+
+static void a_lone_node_relies_on_no_server_that_it_finds_down(void **state)
+{
+	uint64_t self;
+
+	(void)state;
+	cluster_start(POOL("web", CHECK));
+	self = hf_shared_self_id(shared_of(node_health(0)));
+	is_away[0] = is_blocked[0] = true;
+	health_node_set_nodes(node_health(0), self, &self, 1, cluster_now());
+	cluster_run(8000);
+	assert_true(node_backend(0, "b")->is_local_verdict);
+	assert_true(is_refused("web/a", drain));
 }
 
 static void a_server_counts_again_once_its_new_check_has_passed(void **state)
@@ -109,6 +124,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(the_last_server_stays_unless_it_is_down_too),
+		TEST(a_lone_node_relies_on_no_server_that_it_finds_down),
 		TEST(a_server_counts_again_once_its_new_check_has_passed),
 		TEST(a_primary_can_be_fenced_and_an_unused_pool_emptied),
 		TEST(probes_count_in_a_pool_without_a_check),
