@@ -115,15 +115,17 @@ static void copy_to_target(void *context, const char *target)
 }
 
 /* Called for each target of the original's server in a pool that takes over a service. That pool's
- * own override stays if it is in force. */
+ * own override stays if it is in force, unless it has moved away and now returns. */
 static void copy_to_successor(void *context, const char *target)
 {
 	struct rename_context *r = context;
 	struct hf_override own = *r->original;
+	const struct hf_override *current;
 	struct hf_override_parts parts;
 
 	snprintf(own.target, sizeof(own.target), "%s", target);
-	if (!read_matching_part(r->health->store, &own, &parts)->action)
+	current = read_matching_part(r->health->store, &own, &parts);
+	if (!current->action || current->is_moved)
 		copy_to_target(r, target);
 }
 

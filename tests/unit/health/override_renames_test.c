@@ -81,6 +81,16 @@ static void drains_and_disables_follow_into_a_pool_that_takes_over(void **state)
 	assert_serving(S(1) | S(3));
 }
 
+static void a_disable_returns_from_the_pool_that_took_over(void **state)
+{
+	(void)state;
+	cluster_start(WEB(ABC) ", " GREEN);
+	node_override(0, "web/a", disable);
+	roll_out(GREEN, S(1));
+	roll_out(WEB(ABC) ", " GREEN, S(1));
+	assert_serving(S(2) | S(3));
+}
+
 static void a_rollback_revives_no_override(void **state)
 {
 	(void)state;
@@ -282,6 +292,7 @@ int main(void)
 		cmocka_unit_test(a_drain_follows_its_server_to_dns_and_back),
 		TEST(overrides_and_holds_follow_a_new_name),
 		TEST(drains_and_disables_follow_into_a_pool_that_takes_over),
+		TEST(a_disable_returns_from_the_pool_that_took_over),
 		TEST(a_rollback_revives_no_override),
 		TEST(a_new_server_does_not_get_the_override_of_its_name),
 		TEST(servers_that_swap_names_keep_their_overrides),
