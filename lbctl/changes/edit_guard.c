@@ -15,17 +15,11 @@ static bool has_port(const struct hf_config *config, const struct hf_config_pool
 	return false;
 }
 
-/* A check without a port goes to its pool's first service. It may follow that service to a new
- * port, but not go to another service. */
-static bool moves_check(const struct hf_comparison *c, const struct hf_config_pool *old,
-			const struct hf_config_pool *next)
+/* A check without a port goes to its pool's first service. */
+static bool moves_check(const struct hf_config_check *from, const struct hf_config_check *to)
 {
-	const struct hf_config_check *from = &old->check, *to = &next->check;
-
-	if (to->type != from->type || to->has_own_port || from->has_own_port || !to->port ||
-	    !from->port || to->port == from->port)
-		return false;
-	return has_port(c->old, old, to->port) || has_port(c->next, next, from->port);
+	return to->type == from->type && !to->has_own_port && !from->has_own_port && to->port &&
+	       from->port && to->port != from->port;
 }
 
 static bool may_have_server(const struct hf_comparison *c, const struct hf_config_pool *old,
@@ -62,7 +56,7 @@ char *hf_edit_guard_check(const struct hf_comparison *c)
 	for (uint32_t i = 0; i < c->next->pool_count && !refusal; i++) {
 		const struct hf_config_pool *old = c->edit.old_pool[i], *next = &c->next->pools[i];
 
-		if (old && moves_check(c, old, next))
+		if (old && moves_check(&old->check, &next->check))
 			hf_append_text(&refusal,
 				       "the check of pool %s would move from port %u to port %u; "
 				       "add `port: %u` to it",

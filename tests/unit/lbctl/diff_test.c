@@ -259,7 +259,7 @@ static bool is_refused(const char *text)
 	return has_refusal;
 }
 
-static void an_edit_must_not_move_a_check_to_another_service(void **state)
+static void an_edit_must_not_move_a_check_to_another_port(void **state)
 {
 #define WITH_CHECK(services, port) YAML(services, P(web, "check: {type: tcp" port "}, ", A B))
 	(void)state;
@@ -269,7 +269,8 @@ static void an_edit_must_not_move_a_check_to_another_service(void **state)
 	assert_true(is_refused(WITH_CHECK(S(81, web), "")));
 	assert_false(is_refused(WITH_CHECK(S(443, web) S(80, web), ", port: 80")));
 	assert_false(is_refused(WITH_CHECK(S(80, web) S(443, web), "")));
-	assert_false(is_refused(WITH_CHECK(S(8080, web) S(81, web), "")));
+	assert_true(is_refused(WITH_CHECK(S(8080, web) S(81, web), "")));
+	assert_false(is_refused(WITH_CHECK(S(8080, web) S(81, web), ", port: 8080")));
 }
 
 static void an_edit_must_not_take_the_last_working_backend(void **state)
@@ -344,7 +345,7 @@ int main(void)
 		cmocka_unit_test(another_server_becomes_active),
 		cmocka_unit_test(a_vip_is_withdrawn),
 		cmocka_unit_test(a_pool_gets_overrides_only_with_a_service),
-		cmocka_unit_test(an_edit_must_not_move_a_check_to_another_service),
+		cmocka_unit_test(an_edit_must_not_move_a_check_to_another_port),
 		cmocka_unit_test(an_edit_must_not_take_the_last_working_backend),
 		cmocka_unit_test(a_rename_drains_nothing),
 		cmocka_unit_test(a_change_behind_another_key_is_reported),
