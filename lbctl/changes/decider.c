@@ -134,7 +134,7 @@ enum hf_decision hf_decide_override(const struct hf_context *c, const struct hf_
 				 local ? local->error[HOLDFAST__PROGRAM__PROGRAM_LBNODE] : "?");
 	if (!decider || !can_all_obey(c, cluster, command))
 		return HF_DECISION_FAILED;
-	if (strcmp(set.action, "drain") == 0 || strcmp(set.action, "disable") == 0) {
+	if (!command->is_end && !command->weight) {
 		hf_guard_evidence_collect(&evidence, c->instance, cluster,
 					  c->allows_outage ? NULL : decider, target);
 		set.evidence = &evidence.message;

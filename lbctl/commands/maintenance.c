@@ -163,7 +163,7 @@ const struct hf_command hf_maintenance_commands[] = {
 		.max_args = 1,
 		.optional_keyword = "backend",
 		.run = hf_command_activate,
-		.options = HF_OPTIONS(HF_CHANGE_OPTIONS),
+		.options = HF_OPTIONS(ALLOW_OUTAGE, HF_CHANGE_OPTIONS),
 		.summary = "Switch a pool with `active: one` over to this backend",
 		.details = BACKEND_NAME "\n"
 					"The cluster remembers the choice through restarts. To "

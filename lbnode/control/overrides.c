@@ -99,6 +99,10 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 		latest = hf_health_find_override(health, pool->config->name, &backend->member);
 		if (!hf_backend_is_up(backend) || hf_override_is_drain_or_disable(&latest))
 			return "it is not up; `lbctl backends` says why";
+		if (hf_outage_guard_has_failed(request->evidence, pool->config->name,
+					       backend->member.name))
+			return "nothing was changed, because it accepts no connections; start its "
+			       "service, or add --allow-outage";
 		hf_health_set_preferred(health, pool->config->name, &backend->member, hf_now());
 		add_entry(effect,
 			  hf_active_find_entry(hf_shared_store(shared), pool->config->name));

@@ -40,6 +40,12 @@ static enum ability judge_by_probes(const Holdfast__GuardEvidence *e, const char
 	return WORKING;
 }
 
+bool hf_outage_guard_has_failed(const Holdfast__GuardEvidence *e, const char *pool,
+				const char *backend)
+{
+	return judge_by_probes(e, pool, backend) != WORKING;
+}
+
 /* Goes by the KV store, since the plan may lack an override that was set a moment ago. */
 static enum ability judge_member(const struct hf_health *h, const Holdfast__GuardEvidence *e,
 				 const struct hf_config_pool *pool, const struct hf_pool_member *m,

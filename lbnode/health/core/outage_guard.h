@@ -23,6 +23,10 @@ struct hf_outage hf_outage_guard_check(const struct hf_health *health,
 				       const struct hf_override *override,
 				       const Holdfast__GuardEvidence *evidence, struct hf_ms now);
 
+/* Whether the backend has just failed a probe, so that it must not be made the active one. */
+bool hf_outage_guard_has_failed(const Holdfast__GuardEvidence *evidence, const char *pool,
+				const char *backend);
+
 /* Drains the backends of a node whose drain has just been set. That node would do so itself, but
  * the guard must count them out for the very next command. */
 void hf_outage_guard_drain_backends(struct hf_health *health, const char *node,

@@ -88,6 +88,8 @@ static void probes_count_in_a_pool_without_a_check(void **state)
 	assert_false(is_refused("web/a", drain));
 	evidence.failures = &(Holdfast__ProbeFailure *){ &failure };
 	evidence.n_failures = 1;
+	assert_true(hf_outage_guard_has_failed(&evidence, "web", "b"));
+	assert_false(hf_outage_guard_has_failed(&evidence, "web", "a"));
 	assert_true(is_refused("web/a", drain));
 	node_override(0, "web/a", drain);
 	assert_true(is_refused("web/b", drain));
