@@ -227,9 +227,9 @@ static int swap_files(const struct hf_staging *s)
 /* Reserves the sections that have passed their dry run for a reload. */
 const char *hf_staging_claim(struct hf_staging *s, ProtobufCBinaryData hash)
 {
-	if (s->length && !has_hash(s, hash))
+	if (!has_hash(s, hash))
 		return CONFLICT_ERROR;
-	if (s->state != HF_STAGING_PASSED || !has_hash(s, hash))
+	if (s->state != HF_STAGING_PASSED)
 		return "the new file has not passed its trial here";
 	s->state = HF_STAGING_BUSY;
 	return "";
