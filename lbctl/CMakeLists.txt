@@ -120,6 +120,7 @@ add_library(lbctl_changes STATIC
     changes/confirm.c
     changes/decider.c
     changes/edit_guard.c
+    changes/edit_risk.c
     changes/guard_evidence.c
     changes/ipvs_connections.c
     changes/drain.c

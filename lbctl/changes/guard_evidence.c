@@ -52,37 +52,26 @@ static void describe_node(struct hf_guard_evidence *e, const char *instance,
 			e->successors[e->message.n_successors++] = n->name;
 }
 
-static bool has_answered(const Holdfast__ProbedBackend *b)
-{
-	return strcmp(b->result, "answers") == 0;
-}
-
 static bool has_answer(const Holdfast__Probed *probed)
 {
 	HF_EACH (b, probed, backends)
-		if (has_answered(b))
+		if (hf_probe_has_answered(b))
 			return true;
 	return false;
-}
-
-static bool is_counted_on(const Holdfast__ProbedBackend *b)
-{
-	return strcmp(b->state, hf_usable_state_name(HF_USABLE_UP)) == 0 ||
-	       strcmp(b->state, hf_usable_state_name(HF_USABLE_STARTING)) == 0;
 }
 
 /* A firewall may admit clients, but not the nodes. So a failure counts only if its cause is known,
  * or if another backend answers. */
 static bool has_failed(const Holdfast__Probed *probed, const Holdfast__ProbedBackend *b)
 {
-	return is_counted_on(b) && !has_answered(b) && !b->error[0] &&
+	return hf_probe_is_counted_on(b) && !hf_probe_has_answered(b) && !b->error[0] &&
 	       (b->is_confirmed || has_answer(probed));
 }
 
 static bool is_decided(const Holdfast__Probed *probed)
 {
 	HF_EACH (b, probed, backends)
-		if (is_counted_on(b) && !has_answered(b) && !b->error[0] &&
+		if (hf_probe_is_counted_on(b) && !hf_probe_has_answered(b) && !b->error[0] &&
 		    (strcmp(b->result, "silent") == 0 || !has_failed(probed, b)))
 			return false;
 	return true;

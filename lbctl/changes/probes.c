@@ -9,6 +9,7 @@
 #include "lbctl/client/gather.h"
 #include "lbctl/message.h"
 #include "lib/base/time.h"
+#include "proto/state.h"
 
 #define POLL_MS	     20
 #define DEFAULT_PORT 443
@@ -57,4 +58,15 @@ bool hf_probe_is_conclusive(const Holdfast__ServiceState *s)
 {
 	return strcmp(s->protocol, "tcp") == 0 && s->port && !s->last_port &&
 	       !strchr(s->address, '/');
+}
+
+bool hf_probe_has_answered(const Holdfast__ProbedBackend *b)
+{
+	return strcmp(b->result, "answers") == 0;
+}
+
+bool hf_probe_is_counted_on(const Holdfast__ProbedBackend *b)
+{
+	return strcmp(b->state, hf_usable_state_name(HF_USABLE_UP)) == 0 ||
+	       strcmp(b->state, hf_usable_state_name(HF_USABLE_STARTING)) == 0;
 }

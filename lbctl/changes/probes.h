@@ -24,4 +24,8 @@ const Holdfast__Probed *hf_probe_next_page(struct hf_probe_run *run);
  * only then does a failed probe prove something. */
 bool hf_probe_is_conclusive(const Holdfast__ServiceState *service);
 
+bool hf_probe_has_answered(const Holdfast__ProbedBackend *backend);
+/* Whether the backend is up and in service, as far as its checks say. */
+bool hf_probe_is_counted_on(const Holdfast__ProbedBackend *backend);
+
 #endif

@@ -5,7 +5,9 @@
  * and the others only if this causes no new problem. `lbctl apply` takes the same steps, with
  * sections that it sends to the nodes. At last the change is verified (verification.h).
  */
-#include <fcntl.h>
+#include <limits.h>
+#include <stdio.h>
+#include <string.h>
 #include <unistd.h>
 
 #include "lbctl/changes/canary.h"
@@ -18,12 +20,12 @@
 #include "lbctl/views/status.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
+#include "lib/base/replace_file.h"
 #include "lib/base/time.h"
 #include "lib/socket/program.h"
 
-#define DRY_RUN_TIMEOUT_MS  10000 /* the largest file takes a second to read */
-#define DAEMONS_PER_NODE    3
-#define REJECTED_COPIES_MAX 1000
+#define DRY_RUN_TIMEOUT_MS 10000 /* the largest file takes a second to read */
+#define DAEMONS_PER_NODE   3
 
 enum reload_step { DRY_RUN, CANARY_RELOAD, RELOAD, ANNOUNCED_RELOAD };
 
@@ -154,9 +156,9 @@ static bool roll_back_node(const struct hf_context *c, const struct hf_node *n, 
 	return hf_rollback_send(c, n, request, reason);
 }
 
-/* Stops the canary's rollback timer by confirming its change. With --confirm, sends another reload
+/* Stops the node's rollback timer by confirming its change. With --confirm, sends another reload
  * instead, which restarts the timer with the operator's timeout. */
-static bool approve_canary(const struct hf_context *c, const struct hf_node *n)
+static bool approve_node(const struct hf_context *c, const struct hf_node *n)
 {
 	static struct hf_daemon_query q;
 	Holdfast__Confirm confirm = HOLDFAST__CONFIRM__INIT;
@@ -216,7 +218,7 @@ static bool run_canary(const struct hf_context *c, const struct hf_node *n)
 	/* Confirm or roll back only before the deadline. After it, the canary may have rolled
 	 * itself back, and a second rollback would restore the change. */
 	if (ok && hf_now().ms < deadline) {
-		if (!fault && approve_canary(c, n))
+		if (!fault && approve_node(c, n))
 			return true;
 		if (fault && roll_back_node(c, n, "canary failed"))
 			return false;
@@ -256,69 +258,99 @@ static const struct hf_node *find_announcer(const struct hf_context *c,
 }
 
 /* The rollback restores the files, too. So this keeps the operator's edit of the local one. */
-static void keep_edited_file(const struct hf_cluster *all)
+static void keep_edited_file(const struct hf_cluster *all, const char *text)
 {
 	const char *path = hf_cluster_local(all)->lbnode->config_path;
+	const struct hf_new_file file = { text, strlen(text), .mode = 0600 };
+	char copy[PATH_MAX];
 
-	for (int i = 1; i <= REJECTED_COPIES_MAX; i++) {
-		const char *copy =
-			HF_FORMAT("%s.rejected%s", path, i > 1 ? HF_FORMAT(".%d", i) : "");
+	snprintf(copy, sizeof(copy), "%s.rejected", path);
+	for (int i = 2; access(copy, F_OK) == 0; i++)
+		snprintf(copy, sizeof(copy), "%s.rejected.%d", path, i);
+	if (hf_replace_file(copy, &file) == 0)
+		hf_notice("your edit is kept in %s", copy);
+}
 
-		if (linkat(AT_FDCWD, path, AT_FDCWD, copy, AT_SYMLINK_FOLLOW) == 0) {
-			hf_notice("your edit is kept in %s", copy);
-			return;
-		}
-	}
+static void undo_failed(const struct hf_context *c, const struct hf_cluster *all, const char *fault)
+{
+	HF_EACH_NODE (n, all)
+		if (n->lbnode)
+			roll_back_node(c, n, "a service has stopped working");
+	hf_change_report(c, false, c->node ?: "all nodes",
+			 "the change was undone, because %s; correct the file, or add "
+			 "--allow-outage",
+			 fault);
+}
+
+/* One confirmation is enough, since the other nodes learn of it. */
+static bool approve_nodes(const struct hf_context *c, const struct hf_cluster *all)
+{
+	bool is_approved = false;
+
+	HF_EACH_NODE (n, all)
+		if (n->lbnode)
+			is_approved |= approve_node(c, n);
+	return is_approved;
 }
 
 /* Undoes the change if a service has stopped working, and returns false then. */
 static bool verify_or_undo(const struct hf_context *c, const struct hf_cluster *all,
-			   const struct hf_change_verification *verification)
+			   const struct hf_change_verification *verification, bool needs_approval)
 {
 	const sigset_t old_mask = hf_change_block_signals();
 	HF_SCOPED char *fault = hf_change_verification_finish(verification, c);
+	const bool ok = !fault && (!needs_approval || approve_nodes(c, all));
 
-	if (fault && verification->has_edited_file)
-		keep_edited_file(all);
-	HF_EACH_NODE (n, all)
-		if (fault && n->lbnode)
-			roll_back_node(c, n, "a service has stopped working");
+	if (fault && verification->edited_text)
+		keep_edited_file(all, verification->edited_text);
 	if (fault)
-		hf_change_report(c, false, c->node ?: "all nodes",
-				 "the change was undone, because %s; correct the file, or add "
-				 "--allow-outage",
-				 fault);
+		undo_failed(c, all, fault);
 	sigprocmask(SIG_SETMASK, &old_mask, NULL);
-	return !fault;
+	return ok;
 }
 
+/* An uncertain apply waits for a confirmation, as with --confirm, until it is verified. So nodes
+ * undo it if lbctl dies, and no other change builds on it. */
 static bool reload_nodes(const struct hf_context *c, const struct hf_cluster *all,
-			 struct hf_change_verification *verification)
+			 const struct hf_change_verification *verification)
 {
 	const struct hf_node *canary = c->canary ? hf_cluster_node(all, c->canary) : NULL;
 	const struct hf_node *announcer = find_announcer(c, all, canary);
-	const enum dry_run_result dry_run = dry_run_on_nodes(c, all);
-	const bool is_verified = !c->allows_outage && !is_only_here(c);
-	bool ok = dry_run == ALL_CAN_LOAD;
+	struct hf_context timed = *c;
+	bool ok = true;
 
-	if (dry_run == SOME_CAN_NOT && !c->force)
-		hf_error("nothing was changed; with --force, nodes that can reload do so");
-	if (dry_run == REFUSED || (!ok && !c->force) ||
-	    (is_verified && !hf_change_verification_begin(verification, c, all)))
-		return false;
-	if (canary && !run_canary(c, canary))
+	if (c->applied && !c->confirm_s)
+		timed.confirm_s = hf_change_verification_seconds(verification);
+	if (canary && !run_canary(&timed, canary))
 		return false;
 	HF_EACH_NODE (n, all) {
 		/* Skip the canary, which has reloaded, and unreachable nodes, which the dry run has
 		 * reported. */
 		if (n != canary && hf_node_can_query(n))
-			ok &= reload_node(c, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
+			ok &= reload_node(&timed, n, n == announcer ? ANNOUNCED_RELOAD : RELOAD);
 		if (!ok && c->applied && !c->force) {
 			undo_applied(c, all, canary, n);
 			return false;
 		}
 	}
-	return verify_or_undo(c, all, verification) && ok;
+	return verify_or_undo(c, all, verification, timed.confirm_s != c->confirm_s) && ok;
+}
+
+static bool check_and_reload(const struct hf_context *c, const struct hf_cluster *all)
+{
+	const enum dry_run_result dry_run = dry_run_on_nodes(c, all);
+	const bool is_verified = !c->allows_outage && !is_only_here(c);
+	struct hf_change_verification verification = { .before = NULL };
+	bool ok;
+
+	if (dry_run == SOME_CAN_NOT && !c->force)
+		hf_error("nothing was changed; with --force, nodes that can reload do so");
+	if (dry_run == REFUSED || (dry_run == SOME_CAN_NOT && !c->force))
+		return false;
+	ok = (!is_verified || hf_change_verification_begin(&verification, c, all)) &&
+	     reload_nodes(c, all, &verification);
+	hf_change_verification_free(&verification);
+	return ok && dry_run == ALL_CAN_LOAD;
 }
 
 /* Warns of former members that the local syncd does not list, and that the reload will therefore
@@ -345,7 +377,6 @@ static bool may_leave_out_unlisted(const struct hf_context *c, const struct hf_c
 static bool make_change(const struct hf_context *context, const struct hf_cluster *all)
 {
 	HF_SCOPED char *missed = context->applied ? hf_name_unreached_nodes(all) : NULL;
-	struct hf_change_verification verification = { .before = NULL };
 	struct hf_context c = *context;
 	bool ok;
 
@@ -356,8 +387,7 @@ static bool make_change(const struct hf_context *context, const struct hf_cluste
 	c.is_multi_node = hf_has_several_lbnodes(all);
 	c.change_id = hf_change_make_id(context, all);
 	ok = (is_only_here(&c) || hf_reload_guard_check_unconfirmed(&c, all)) &&
-	     may_leave_out_unlisted(&c, all) && reload_nodes(&c, all, &verification);
-	hf_change_verification_free(&verification);
+	     may_leave_out_unlisted(&c, all) && check_and_reload(&c, all);
 	if (ok && c.confirm_s && !is_summarized(&c))
 		hf_notice("run `lbctl confirm` within %u s, or all nodes are rolled back",
 			  c.confirm_s);

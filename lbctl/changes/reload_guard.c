@@ -33,7 +33,7 @@ bool hf_reload_guard_check_unconfirmed(const struct hf_context *c, const struct 
 		return true;
 	hf_change_report(c, false, n->name,
 			 "nothing was changed, because a change by %s waits for its confirmation; "
-			 "`lbctl confirm` keeps it, and `lbctl rollback` undoes it",
+			 "try again later, or end that by `lbctl confirm` or `lbctl rollback`",
 			 author);
 	return false;
 }

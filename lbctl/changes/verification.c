@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/changes/verification.h"
 
-#include <netinet/in.h>
 #include <search.h>
 #include <string.h>
 #include <sys/param.h>
@@ -17,16 +16,16 @@
 #include "lib/base/time.h"
 #include "lib/config/sections.h"
 
-#define STATE_PARTS (HF_PART_SERVICES | HF_PART_BACKENDS)
+#define STATE_PARTS (HF_PART_FACTS | HF_PART_SERVICES | HF_PART_BACKENDS)
 #define POLL_MS	    50
 /* After this time all nodes are asked, since the observer may be the one that can't check. */
 #define OBSERVER_MS 600
 /* How long checks may take to pass. Those with a long timeout get two attempts. */
 #define CHECKS_TIMEOUT_MS 10000
-/* No further service is probed before the change after this time, so that it stays quick. */
-#define CONTROL_BUDGET_MS 300
 /* How long a service may take to answer. A node that is a backend restarts its lbhost first. */
 #define ANSWER_TIMEOUT_MS 3000
+/* Time for the reloads themselves, and for the probes after them. */
+#define MARGIN_S 20
 
 static const char *selector_of(const struct hf_node *n)
 {
@@ -48,56 +47,16 @@ static const struct hf_config *load_next(const struct hf_context *c, const struc
 	return hf_load_sections(n->name, c->applied->text, c->applied->length, own);
 }
 
-static bool has_edited_file(const struct hf_node *n)
+static char *read_edited_file(const struct hf_node *n)
 {
 	size_t length = 0;
-	HF_SCOPED char *text = n->local ? hf_read_file(n->lbnode->config_path, &length) : NULL;
+	char *text = n->local ? hf_read_file(n->lbnode->config_path, &length) : NULL;
 
-	return text &&
-	       (length != n->written->text.len || memcmp(text, n->written->text.data, length) != 0);
-}
-
-static bool keeps_server(const struct hf_config_pool *old, const struct hf_config_pool *next)
-{
-	if (old->encapsulation != next->encapsulation || old->gue_port != next->gue_port)
-		return false;
-	if (hf_config_has_discovery(&old->discover) &&
-	    hf_config_is_same_discovery(&old->discover, &next->discover))
-		return true;
-	HF_EACH_IN (b, old->backends, old->backend_count) {
-		const struct hf_config_backend *same = hf_config_matching_backend(old, b, next);
-
-		if (same && hf_address_equal(&same->address, &b->address) &&
-		    same->port == b->port && same->encapsulation == b->encapsulation)
-			return true;
-	}
-	return false;
-}
-
-static bool is_service(const Holdfast__ServiceState *state, const struct hf_config_service *s)
-{
-	return state->port == s->port && s->protocol == IPPROTO_TCP &&
-	       strcmp(state->address, HF_ADDRESS_STR(&s->vips.address)) == 0;
-}
-
-static void probe_before(struct hf_change_verification *v, const char *instance,
-			 const struct hf_comparison *c)
-{
-	const int64_t deadline = hf_now().ms + CONTROL_BUDGET_MS;
-	const Holdfast__Services *running = c->node->services;
-
-	HF_EACH_IN (s, c->next->services, c->next->service_count) {
-		const struct hf_config_pool *old = hf_pool_of_service(c->old, s);
-
-		if (!old || keeps_server(old, &c->next->pools[s->pool]))
-			continue;
-		for (size_t i = 0; i < running->n_services && hf_now().ms < deadline; i++)
-			if (hf_probe_is_conclusive(running->services[i]) &&
-			    is_service(running->services[i], s))
-				v->needs_probe[i] =
-					hf_probe_service(instance, c->node, running->services[i])
-						.outcome == HF_OUTCOME_ANSWERED;
-	}
+	if (text &&
+	    (length != n->written->text.len || memcmp(text, n->written->text.data, length) != 0))
+		return text;
+	free(text);
+	return NULL;
 }
 
 static bool inspect_edit(struct hf_change_verification *v, const struct hf_context *c,
@@ -112,7 +71,7 @@ static bool inspect_edit(struct hf_change_verification *v, const struct hf_conte
 	if (hf_comparison_init(&edit, NULL, v->before, n, next) && edit.old) {
 		refusal = hf_edit_guard_check(&edit);
 		if (!refusal)
-			probe_before(v, c->instance, &edit);
+			hf_edit_risk_assess(&v->risk, c->instance, &edit);
 	}
 	hf_comparison_destroy(&edit);
 	hf_config_free(next);
@@ -130,8 +89,8 @@ bool hf_change_verification_begin(struct hf_change_verification *v, const struct
 
 	if (!n)
 		return true;
-	v->before = hf_gather_for_change(
-		c->instance, STATE_PARTS | HF_PART_FACTS | HF_PART_CONFIG_TEXT, selector_of(n));
+	v->before = hf_gather_for_change(c->instance, STATE_PARTS | HF_PART_CONFIG_TEXT,
+					 selector_of(n));
 	n = v->before->nodes;
 	if (!v->before->count || !n->lbnode || !n->services || !n->backends || !n->written) {
 		hf_change_report(c, false, "all nodes",
@@ -139,9 +98,44 @@ bool hf_change_verification_begin(struct hf_change_verification *v, const struct
 				 "work; see `lbctl status`");
 		return false;
 	}
-	v->needs_probe = hf_allocate(n->services->n_services + 1, sizeof(*v->needs_probe));
-	v->has_edited_file = has_edited_file(n);
+	v->began = hf_now();
+	v->risk.needs_probe = hf_allocate(n->services->n_services + 1, sizeof(bool));
+	v->edited_text = read_edited_file(n);
 	return inspect_edit(v, c, n);
+}
+
+static int64_t checks_timeout_ms(uint32_t check_timeout_ms)
+{
+	return MAX(CHECKS_TIMEOUT_MS, 3LL * check_timeout_ms);
+}
+
+uint32_t hf_change_verification_seconds(const struct hf_change_verification *v)
+{
+	return v->risk.is_uncertain
+		       ? checks_timeout_ms(v->risk.longest_timeout_ms) / 1000 + MARGIN_S
+		       : 0;
+}
+
+/* Asks these nodes for their state. For an uncertain change, a node whose lbnode has restarted
+ * loses its answer: it may run the former configuration. */
+static struct hf_cluster *ask_witnesses(const struct hf_change_verification *v,
+					const char *instance, const char *selector)
+{
+	const uint64_t elapsed = hf_now().ms - v->began.ms;
+	struct hf_cluster *now = hf_gather_for_change(instance, STATE_PARTS, selector);
+
+	HF_EACH_NODE (n, now)
+		if (v->risk.is_uncertain && (!n->lbnode || n->lbnode->up_ms < elapsed))
+			hf_node_free_parts(n, HF_PART_BACKENDS);
+	return now;
+}
+
+static const struct hf_node *find_witness(const struct hf_cluster *now)
+{
+	HF_EACH_NODE (n, now)
+		if (n->services && n->backends)
+			return n;
+	return NULL;
 }
 
 static int compare_names(const void *a, const void *b)
@@ -154,7 +148,7 @@ static struct hf_pool_outlook judge_pools(const struct hf_node *before,
 					  const struct hf_cluster *now)
 {
 	struct hf_pool_outlook worst = { .state = HF_OUTLOOK_WORKS };
-	const struct hf_node *first = hf_cluster_first_with(now, HF_PART_SERVICES);
+	const struct hf_node *first = find_witness(now);
 	const Holdfast__Services *services = first ? first->services : NULL;
 	void *judged = NULL; /* a tree of the pools' names */
 
@@ -175,21 +169,27 @@ static struct hf_pool_outlook judge_pools(const struct hf_node *before,
 	return worst;
 }
 
-static char *wait_for_checks(const struct hf_context *c, const struct hf_node *before)
+static char *wait_for_checks(const struct hf_change_verification *v, const struct hf_context *c)
 {
+	const struct hf_node *before = v->before->nodes;
 	const int64_t start = hf_now().ms;
 	char *fault = NULL;
 
 	for (bool asks_all = false;; usleep(POLL_MS * 1000)) {
-		HF_SCOPED_CLUSTER *now = hf_gather_for_change(
-			c->instance, STATE_PARTS, asks_all ? c->node : selector_of(before));
+		HF_SCOPED_CLUSTER *now =
+			ask_witnesses(v, c->instance, asks_all ? c->node : selector_of(before));
+		const bool is_blind = v->risk.is_uncertain && !find_witness(now);
 		const struct hf_pool_outlook worst = judge_pools(before, now);
 		const int64_t elapsed = hf_now().ms - start;
+		const bool is_late = asks_all && elapsed >= checks_timeout_ms(worst.timeout_ms);
 
-		if (worst.state == HF_OUTLOOK_WORKS)
+		if (is_blind && is_late) {
+			hf_append_text(&fault, "no node has said whether it works");
+			return fault;
+		}
+		if (worst.state == HF_OUTLOOK_WORKS && !is_blind)
 			return NULL;
-		if (asks_all && (worst.state == HF_OUTLOOK_FAILS ||
-				 elapsed >= MAX(CHECKS_TIMEOUT_MS, 3LL * worst.timeout_ms))) {
+		if (is_late || (asks_all && worst.state == HF_OUTLOOK_FAILS)) {
 			hf_append_text(&fault, "no backend of pool %s works: %s", worst.pool,
 				       worst.cause);
 			return fault;
@@ -198,37 +198,53 @@ static char *wait_for_checks(const struct hf_context *c, const struct hf_node *b
 	}
 }
 
-static bool has_stopped_answering(const char *instance, const struct hf_node *n,
-				  const Holdfast__ServiceState *s)
+static bool answers_again(const char *instance, const struct hf_node *n,
+			  const Holdfast__ServiceState *s)
 {
 	const int64_t deadline = hf_now().ms + ANSWER_TIMEOUT_MS;
-	enum hf_probe_outcome outcome;
 
-	while ((outcome = hf_probe_service(instance, n, s).outcome) != HF_OUTCOME_ANSWERED &&
-	       hf_now().ms < deadline)
+	while (hf_probe_service(instance, n, s).outcome != HF_OUTCOME_ANSWERED) {
+		if (hf_now().ms >= deadline)
+			return false;
 		usleep(POLL_MS * 1000);
-	return outcome == HF_OUTCOME_SILENT || outcome == HF_OUTCOME_REFUSED;
+	}
+	return true;
+}
+
+static char *probe_again(const struct hf_change_verification *v, const char *instance)
+{
+	const struct hf_node *n = v->before->nodes;
+	HF_SCOPED_CLUSTER *after = NULL;
+	bool has_probed = false;
+	char *fault = NULL;
+
+	for (size_t i = 0; !fault && i < n->services->n_services; i++) {
+		const Holdfast__ServiceState *s = n->services->services[i];
+
+		has_probed |= v->risk.needs_probe[i];
+		if (v->risk.needs_probe[i] && !answers_again(instance, n, s))
+			hf_append_text(&fault,
+				       "no backend accepts connections to %s port %u any more",
+				       s->address, s->port);
+	}
+	if (fault || !has_probed)
+		return fault;
+	after = ask_witnesses(v, instance, selector_of(n));
+	if (!find_witness(after))
+		hf_append_text(&fault, "lbnode on %s has stopped while it tested the services",
+			       n->name);
+	return fault;
 }
 
 char *hf_change_verification_finish(const struct hf_change_verification *v,
 				    const struct hf_context *c)
 {
-	const struct hf_node *n = v->needs_probe ? v->before->nodes : NULL;
-	char *fault = n ? wait_for_checks(c, n) : NULL;
-
-	for (size_t i = 0; n && !fault && i < n->services->n_services; i++) {
-		const Holdfast__ServiceState *s = n->services->services[i];
-
-		if (v->needs_probe[i] && has_stopped_answering(c->instance, n, s))
-			hf_append_text(&fault,
-				       "no backend accepts connections to %s port %u any more",
-				       s->address, s->port);
-	}
-	return fault;
+	return v->risk.needs_probe ? wait_for_checks(v, c) ?: probe_again(v, c->instance) : NULL;
 }
 
 void hf_change_verification_free(struct hf_change_verification *v)
 {
 	hf_cluster_free(v->before);
-	free(v->needs_probe);
+	free(v->risk.needs_probe);
+	free(v->edited_text);
 }
