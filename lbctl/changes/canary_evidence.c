@@ -295,8 +295,8 @@ bool hf_evidence_service_worked(const struct hf_node *before, const Holdfast__Se
 	return old && hf_evidence_pool_works(before, old->pool);
 }
 
-static struct hf_pool_outlook judge_backend(const Holdfast__BackendState *b,
-					    enum check_result result)
+static struct hf_pool_outlook evaluate_backend(const Holdfast__BackendState *b,
+					       enum check_result result)
 {
 	struct hf_pool_outlook outlook = { .state = HF_OUTLOOK_FAILS };
 	const char *cause = result == RESULT_UNCHANGED ? b->cause : cause_of(b);
@@ -316,8 +316,8 @@ static struct hf_pool_outlook judge_backend(const Holdfast__BackendState *b,
 	return outlook;
 }
 
-void hf_evidence_judge_pool(struct hf_pool_outlook *outlook, const struct hf_node *before,
-			    const struct hf_node *now, const char *pool)
+void hf_evidence_evaluate_pool(struct hf_pool_outlook *outlook, const struct hf_node *before,
+			       const struct hf_node *now, const char *pool)
 {
 	struct hf_pool_outlook best = { HF_OUTLOOK_AWAITED, .cause = "its source lists none" };
 	bool has_any = false;
@@ -329,7 +329,7 @@ void hf_evidence_judge_pool(struct hf_pool_outlook *outlook, const struct hf_nod
 
 		if (strcmp(b->pool, pool) != 0 || b->fallback)
 			continue;
-		own = judge_backend(
+		own = evaluate_backend(
 			b, classify_check(b, find_old_backend_hinted(before, now, b, &hint)));
 		if (!has_any || own.state > best.state)
 			best = own;

@@ -57,8 +57,8 @@ bool hf_evidence_pool_works(const struct hf_node *node, const char *pool);
 bool hf_evidence_service_worked(const struct hf_node *before,
 				const Holdfast__ServiceState *service);
 /* Raises the outlook to what node `now` says of the pool. `before` may be another node. */
-void hf_evidence_judge_pool(struct hf_pool_outlook *outlook, const struct hf_node *before,
-			    const struct hf_node *now, const char *pool);
+void hf_evidence_evaluate_pool(struct hf_pool_outlook *outlook, const struct hf_node *before,
+			       const struct hf_node *now, const char *pool);
 
 /* The result of probing a backend, from worst to best. A service's outcome is the best among its
  * backends. */

@@ -118,8 +118,8 @@ uint32_t hf_change_verification_seconds(const struct hf_change_verification *v)
 
 /* Asks these nodes for their state. For an uncertain change, a node whose lbnode has restarted
  * loses its answer: it may run the former configuration. */
-static struct hf_cluster *ask_witnesses(const struct hf_change_verification *v,
-					const char *instance, const char *selector)
+static struct hf_cluster *query_witnesses(const struct hf_change_verification *v,
+					  const char *instance, const char *selector)
 {
 	const uint64_t elapsed = hf_now().ms - v->began.ms;
 	struct hf_cluster *now = hf_gather_for_change(instance, STATE_PARTS, selector);
@@ -144,28 +144,28 @@ static int compare_names(const void *a, const void *b)
 }
 
 /* Returns the best that any node says of the worst pool. */
-static struct hf_pool_outlook judge_pools(const struct hf_node *before,
-					  const struct hf_cluster *now)
+static struct hf_pool_outlook evaluate_pools(const struct hf_node *before,
+					     const struct hf_cluster *now)
 {
 	struct hf_pool_outlook worst = { .state = HF_OUTLOOK_WORKS };
 	const struct hf_node *first = find_witness(now);
 	const Holdfast__Services *services = first ? first->services : NULL;
-	void *judged = NULL; /* a tree of the pools' names */
+	void *evaluated = NULL; /* a tree of the pools' names */
 
 	HF_EACH (s, services, services) {
 		struct hf_pool_outlook best = { .state = HF_OUTLOOK_UNKNOWN };
 
-		if (tfind(s->pool, &judged, compare_names) ||
+		if (tfind(s->pool, &evaluated, compare_names) ||
 		    !hf_evidence_service_worked(before, s))
 			continue;
-		tsearch(s->pool, &judged, compare_names);
+		tsearch(s->pool, &evaluated, compare_names);
 		HF_EACH_NODE (n, now)
 			if (n->backends && best.state != HF_OUTLOOK_WORKS)
-				hf_evidence_judge_pool(&best, before, n, s->pool);
+				hf_evidence_evaluate_pool(&best, before, n, s->pool);
 		if (best.state && best.state < worst.state)
 			worst = best;
 	}
-	tdestroy(judged, hf_free_nothing);
+	tdestroy(evaluated, hf_free_nothing);
 	return worst;
 }
 
@@ -175,13 +175,13 @@ static char *wait_for_checks(const struct hf_change_verification *v, const struc
 	const int64_t start = hf_now().ms;
 	char *fault = NULL;
 
-	for (bool asks_all = false;; usleep(POLL_MS * 1000)) {
-		HF_SCOPED_CLUSTER *now =
-			ask_witnesses(v, c->instance, asks_all ? c->node : selector_of(before));
+	for (bool queries_all = false;; usleep(POLL_MS * 1000)) {
+		HF_SCOPED_CLUSTER *now = query_witnesses(
+			v, c->instance, queries_all ? c->node : selector_of(before));
 		const bool is_blind = v->risk.is_uncertain && !find_witness(now);
-		const struct hf_pool_outlook worst = judge_pools(before, now);
+		const struct hf_pool_outlook worst = evaluate_pools(before, now);
 		const int64_t elapsed = hf_now().ms - start;
-		const bool is_late = asks_all && elapsed >= checks_timeout_ms(worst.timeout_ms);
+		const bool is_late = queries_all && elapsed >= checks_timeout_ms(worst.timeout_ms);
 
 		if (is_blind && is_late) {
 			hf_append_text(&fault, "no node has said whether it works");
@@ -189,12 +189,12 @@ static char *wait_for_checks(const struct hf_change_verification *v, const struc
 		}
 		if (worst.state == HF_OUTLOOK_WORKS && !is_blind)
 			return NULL;
-		if (is_late || (asks_all && worst.state == HF_OUTLOOK_FAILS)) {
+		if (is_late || (queries_all && worst.state == HF_OUTLOOK_FAILS)) {
 			hf_append_text(&fault, "no backend of pool %s works: %s", worst.pool,
 				       worst.cause);
 			return fault;
 		}
-		asks_all = elapsed >= OBSERVER_MS || worst.state == HF_OUTLOOK_FAILS;
+		queries_all = elapsed >= OBSERVER_MS || worst.state == HF_OUTLOOK_FAILS;
 	}
 }
 
@@ -229,7 +229,7 @@ static char *probe_again(const struct hf_change_verification *v, const char *ins
 	}
 	if (fault || !has_probed)
 		return fault;
-	after = ask_witnesses(v, instance, selector_of(n));
+	after = query_witnesses(v, instance, selector_of(n));
 	if (!find_witness(after))
 		hf_append_text(&fault, "lbnode on %s has stopped while it tested the services",
 			       n->name);

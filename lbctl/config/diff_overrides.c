@@ -81,8 +81,8 @@ static bool has_equal_override(const struct hf_node *n, const Holdfast__Override
 	return false;
 }
 
-static bool takes_service(const struct hf_comparison *c, const struct hf_config_pool *from,
-			  const struct hf_config_pool *to)
+static bool inherits_service(const struct hf_comparison *c, const struct hf_config_pool *from,
+			     const struct hf_config_pool *to)
 {
 	HF_EACH_IN (pair, c->edit.takeovers, c->edit.takeover_count)
 		if (&c->old->pools[pair->old_pool] == from && &c->next->pools[pair->pool] == to)
@@ -103,7 +103,7 @@ static void diff_split(const struct hf_comparison *c, const struct hf_config_poo
 
 		HF_EACH (o, c->node->overrides, overrides)
 			if (name && hf_override_names(o->target, b->pool, b->name) &&
-			    (o->weight || !takes_service(c, origin, next)) &&
+			    (o->weight || !inherits_service(c, origin, next)) &&
 			    !has_equal_override(c->node, o, next->name, name))
 				hf_change_add(
 					c->changes, CATEGORY, 0,

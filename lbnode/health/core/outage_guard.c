@@ -21,15 +21,15 @@ static bool is_on_node(const Holdfast__GuardEvidence *e, const struct hf_pool_me
 	return false;
 }
 
-static bool is_taken_out(const struct hf_override *o, const Holdfast__GuardEvidence *e,
-			 const struct hf_config_pool *pool, const struct hf_pool_member *m)
+static bool is_affected(const struct hf_override *o, const Holdfast__GuardEvidence *e,
+			const struct hf_config_pool *pool, const struct hf_pool_member *m)
 {
 	return hf_hold_node_of(o->target) ? is_on_node(e, m)
 					  : hf_override_names(o->target, pool->name, m->name);
 }
 
-static enum ability judge_by_probes(const Holdfast__GuardEvidence *e, const char *pool,
-				    const char *backend)
+static enum ability classify_by_probes(const Holdfast__GuardEvidence *e, const char *pool,
+				       const char *backend)
 {
 	for (size_t i = 0; e && i < e->n_failures; i++) {
 		const Holdfast__ProbeFailure *f = e->failures[i];
@@ -43,19 +43,19 @@ static enum ability judge_by_probes(const Holdfast__GuardEvidence *e, const char
 bool hf_outage_guard_has_failed(const Holdfast__GuardEvidence *e, const char *pool,
 				const char *backend)
 {
-	return judge_by_probes(e, pool, backend) != WORKING;
+	return classify_by_probes(e, pool, backend) != WORKING;
 }
 
 /* Goes by the KV store, since the plan may lack an override that was set a moment ago. */
-static enum ability judge_member(const struct hf_health *h, const Holdfast__GuardEvidence *e,
-				 const struct hf_config_pool *pool, const struct hf_pool_member *m,
-				 struct hf_ms now)
+static enum ability classify_member(const struct hf_health *h, const Holdfast__GuardEvidence *e,
+				    const struct hf_config_pool *pool,
+				    const struct hf_pool_member *m, struct hf_ms now)
 {
 	const uint64_t key = hf_health_key(pool->name, m->identity);
 	const struct hf_health_target *t = hf_health_lookup_target(h, key);
 	const struct hf_override override = hf_health_find_override(h, pool->name, m);
 	const struct hf_verdict verdict = hf_verdict_read(h->store, key);
-	const enum ability probed = judge_by_probes(e, pool->name, m->name);
+	const enum ability probed = classify_by_probes(e, pool->name, m->name);
 
 	if (hf_backend_is_drained_or_disabled(m, &override) ||
 	    (m->is_removed && !(t && t->is_fallback)) || (t && !hf_verdict_is_up(&verdict)))
@@ -74,7 +74,7 @@ static bool has_service(const struct hf_config *config, uint32_t pool)
 }
 
 /* Whether the override drains a node that serves, and all that could take over are drained. */
-static bool takes_last_node(const struct hf_health *h, const Holdfast__GuardEvidence *e)
+static bool drains_last_node(const struct hf_health *h, const Holdfast__GuardEvidence *e)
 {
 	for (size_t i = 0; e && i < e->n_successors; i++)
 		if (!hf_health_find_node_drain(h, e->successors[i]))
@@ -93,15 +93,15 @@ static struct hf_outage check_pool(const struct hf_health *h, const struct hf_ov
 		return (struct hf_outage){ .pool = NULL };
 	for (uint32_t i = 0; i < hf_members_total(pool) && !keeps_server; i++) {
 		const struct hf_pool_member *m = &pool->member[i];
-		const enum ability ability = judge_member(h, e, pool->config, m, now);
+		const enum ability ability = classify_member(h, e, pool->config, m, now);
 
-		if (!is_taken_out(o, e, pool->config, m))
+		if (!is_affected(o, e, pool->config, m))
 			keeps_server = ability == WORKING;
 		else if (ability != UNABLE)
 			lost = m;
 	}
 	if (keeps_server)
-		return (struct hf_outage){ .pool = takes_last_node(h, e) ? pool->config : NULL };
+		return (struct hf_outage){ .pool = drains_last_node(h, e) ? pool->config : NULL };
 	return (struct hf_outage){ lost ? pool->config : NULL, lost };
 }
 

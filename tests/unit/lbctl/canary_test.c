@@ -59,7 +59,7 @@ static int judge_pool(void)
 {
 	struct hf_pool_outlook outlook = { .state = HF_OUTLOOK_UNKNOWN };
 
-	hf_evidence_judge_pool(&outlook, &before.node, &now.node, "");
+	hf_evidence_evaluate_pool(&outlook, &before.node, &now.node, "");
 	return outlook.state;
 }
 
