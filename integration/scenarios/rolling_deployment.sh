@@ -63,7 +63,8 @@ expect "a script undrains that name all the same" changes undrain backend gue/be
 restore_config
 expect_json "which has ended the drain" lb1 overrides 'length == 0'
 
-drains=() nodes=($NODE_NAMES)
+drains=()
+read -ra nodes <<<"$NODE_NAMES"
 for i in 1 2 3 4; do
     lbctl "${nodes[i % NODES]}" drain backend gue/be$i --hold all >/dev/null 2>&1 &
     drains+=($!)
