@@ -48,7 +48,7 @@ add_dependencies(lab_programs lbnode syncd lbbgp lbhost lbctl responder flowload
 # lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
 # others have the label "slow".
 set(gate services reload big_transfers all_start_anew gossip rehash node_death drain health lbctl_shows chaos
-    chaos_of_homes gratuitous_arp_failover access_control dual_stack_seeds lab_users)
+    chaos_of_homes gratuitous_arp_failover access_control dual_stack_seeds lab_users verified_changes)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
