@@ -318,7 +318,8 @@ static bool change_node(const struct hf_context *c, const struct hf_cluster *clu
 		hf_change_report(c, false, name, "lbnode: %s",
 				 node->error[HOLDFAST__PROGRAM__PROGRAM_LBNODE]);
 	else
-		is_done = decide_drain(c, cluster, name, (struct hf_override_command){ NULL });
+		is_done = decide_drain(c, cluster, name,
+				       (struct hf_override_command){ .action = NULL });
 	hf_query_free_answers(&q, 1);
 	return is_done;
 }
@@ -350,8 +351,7 @@ static bool has_other_serving(const struct hf_cluster *cluster)
 /* The drain has a name, so that it can end without touching an operator's. */
 bool hf_drain_before_reset(const struct hf_context *context)
 {
-	HF_SCOPED_CLUSTER *cluster =
-		hf_gather(context->instance, HF_PROBLEMS_PARTS | HF_PART_FACTS, NULL);
+	HF_SCOPED_CLUSTER *cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS, NULL);
 	const struct hf_node *node = hf_cluster_local(cluster);
 	struct hf_context c = *context;
 

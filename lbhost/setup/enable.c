@@ -301,7 +301,8 @@ static int prepare_change(const struct hf_host_command *c, struct hf_host_settin
 
 	c->parse(options, true, s);
 	c->parse(c->replaces && c->allows_outage ? "" : old_options, false, &old);
-	s->instance = hf_lbhost_options_instance(strcpy(copy, options)) ?: c->instance;
+	snprintf(copy, sizeof(copy), "%s", options);
+	s->instance = hf_lbhost_options_instance(copy) ?: c->instance;
 	named_count = s->interface_count;
 	err = hf_preflight_check_capabilities();
 	if (!err && (finds_interfaces || !named_count))
