@@ -140,6 +140,7 @@ add_library(lbnode_plan_core STATIC
     plan/core/aes.c
     plan/core/backends.c
     plan/core/choices.c
+    plan/core/closed_vips.c
     plan/core/cluster.c
     plan/core/drain_kv.c
     plan/core/filters.c

@@ -129,7 +129,7 @@ static bool has_draining_flows(void *context, const struct hf_config_pool *pool,
 /* Runs after each complete sweep of the flow table, which takes a second. */
 static void run_once_a_second(struct hf_parts *p)
 {
-	hf_planner_drop_drained_services(p->planner, hf_now());
+	hf_planner_refresh_services(p->planner, hf_now());
 	hf_drain_sync_publish(&p->drain_sync);
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);

@@ -46,7 +46,6 @@ int hf_warm_start_load_dataplane(const struct hf_warm_start_deps *deps,
 		.instance = lbnode->instance,
 		.buckets = hf_flow_buckets(lbnode->config->flows),
 		.is_in_tc = deps->interfaces->wanted_mode == HF_CONFIG_XDP_TC,
-		.drops_other_ports = lbnode->config->is_for_kubernetes,
 	};
 	int err;
 

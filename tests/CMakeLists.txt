@@ -258,6 +258,7 @@ hf_test(unit health/check_grpc test_prober -Wl,--wrap=curl_version_info)
 hf_test(unit health/grpc lbnode_health_core)
 hf_test(unit health/check_command lbnode_health_probes sync_core)
 hf_test(unit plan/server_ids lbnode_plan_core)
+hf_test(unit plan/closed_vips lbnode_plan_core PkgConfig::BPF)
 hf_test(unit plan/service_table lbnode_plan_core PkgConfig::BPF)
 hf_test(unit flows/sweeper lbnode_flows_core)
 hf_test(unit flows/arbiter lbnode_flows_core)
@@ -423,6 +424,7 @@ hf_test(packet icmp verdict)
 hf_test(packet vip_probe verdict lbnode_reach_core)
 hf_test(packet fragment verdict)
 hf_test(packet filter verdict)
+hf_test(packet closed_ports verdict)
 hf_test(packet hostile verdict)
 hf_test(packet services verdict)
 bpf_object(wrap_bpf bpf/wrap.bpf.c)
@@ -510,7 +512,7 @@ set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEO
 
 # The same tests again, through the programs for tc. Those that are left out are about XDP itself.
 hf_test(unit bpf/objects xdp_harness)
-foreach(name claim cookie direct filter flow forward fragment fragment_search hostile icmp jumbo last_chance limit paths
+foreach(name claim closed_ports cookie direct filter flow forward fragment fragment_search hostile icmp jumbo last_chance limit paths
              quic recent refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz
              decapsulate host_bound host_cookie host_hot host_port host_table host_watch host_fuzz)
     if(name STREQUAL fuzz)

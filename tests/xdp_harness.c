@@ -165,6 +165,7 @@ static void set_services(struct harness *h)
 		ids[i] = i;
 	set_filters(h, ids);
 	MUST(hf_service_table_build(table, h->config, ids, ids) == 0, "build services");
+	hf_closed_vips_mark(table, NULL, h->config, &h->host);
 	MUST(bpf_map_update_elem(fd, &zero, table, 0) == 0, "fill services");
 	set(h, h->bpf->maps.services, 0, &fd, sizeof(fd));
 	close(fd);

@@ -11,6 +11,7 @@
 
 #include "lbnode/dataplane/program.h"
 #include "lbnode/plan/core/backends.h"
+#include "lbnode/plan/core/closed_vips.h"
 #include "lbnode/bpf/maps/counters.h"
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/bpf/maps/pin_ranges.h"
@@ -37,6 +38,7 @@ struct harness {
 	const struct hf_config *config;
 	struct hf_plan *plan; /* of its backends; tests may change it */
 	struct hf_backends *backends;
+	struct hf_host_facts host; /* counts from the next harness_apply() on */
 	struct hf_memberships *memberships;
 	struct hf_growing_map more_counts, fragments;
 	struct hf_bucket *flows;

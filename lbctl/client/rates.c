@@ -62,7 +62,8 @@ bool hf_node_compute_rates(const struct hf_node *n, struct hf_node_rates *rates)
 		if (!hf_counter_is_drop(c))
 			continue;
 		rates->dropped += rate;
-		if (strcmp(c->name, DROP_PREFIX "denied") == 0)
+		if (strcmp(c->name, DROP_PREFIX "denied") == 0 ||
+		    strcmp(c->name, DROP_PREFIX "no_service") == 0)
 			continue;
 		rates->lost += rate;
 		rates->top_loss_counter = rate > max_rate ? c : rates->top_loss_counter;

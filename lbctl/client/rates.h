@@ -11,7 +11,7 @@ double hf_node_sample_seconds(const struct hf_node *node);
 
 struct hf_node_rates {
 	double forwarded, dropped; /* packets per second */
-	double lost; /* like `dropped`, but without packets that an access list denied */
+	double lost;		   /* like `dropped`, but without denied clients and closed ports */
 	/* The counter with the largest share of `lost`; NULL: no loss. */
 	const Holdfast__Counter *top_loss_counter;
 };

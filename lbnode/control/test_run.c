@@ -119,11 +119,8 @@ static void run_once(struct lb_bpf *bpf, struct hf_test_run *run)
 static struct lb_bpf *prepare_copy(const struct lb_bpf *live)
 {
 	const uint64_t flow_key[2] = { live->rodata->flow_key.k0, live->rodata->flow_key.k1 };
-	struct lb_bpf *bpf = hf_dataplane_prepare(flow_key, BUCKETS, false);
 
-	if (bpf)
-		bpf->rodata->drops_other_ports = live->rodata->drops_other_ports;
-	return bpf;
+	return hf_dataplane_prepare(flow_key, BUCKETS, false);
 }
 
 void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int socket)

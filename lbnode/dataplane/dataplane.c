@@ -85,7 +85,6 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	dp->bpf = hf_dataplane_prepare(settings->flow_key, settings->buckets, settings->is_in_tc);
 	if (!dp->bpf)
 		return log_load_error(-errno);
-	dp->bpf->rodata->drops_other_ports = settings->drops_other_ports;
 	dp->bpf->rodata->limit_key =
 		(struct hf_sip_key){ settings->limit_key[0], settings->limit_key[1] };
 	hf_backend_counts_prepare(dp->bpf, settings->backends);

@@ -82,7 +82,6 @@ struct hf_dataplane_settings {
 	uint32_t backends;     /* number of configured backends; more may come later */
 	/* Load the program for the tc hook instead of XDP. */
 	bool is_in_tc;
-	bool drops_other_ports; /* drop packets for a VIP's ports that have no service */
 };
 
 /*

@@ -60,6 +60,7 @@ void hf_forwarding_delete(struct hf_forwarding *f)
 	sodium_memzero(&f->cluster, sizeof(f->cluster));
 	sodium_memzero(&f->written_cluster, sizeof(f->written_cluster));
 	hf_network_clear(&f->network);
+	free(f->addresses);
 	free(f->detours);
 	free(f);
 }
@@ -279,6 +280,37 @@ int hf_forwarding_write(struct hf_forwarding *f)
 	return err ? err : hf_nexthops_release_unclaimed(&f->nexthops);
 }
 
+/* If the kernel's addresses can't be listed, the former list stays until the next call. */
+static void update_host_facts(struct hf_forwarding *f)
+{
+	struct hf_host_facts *host = &f->pools->host;
+	struct hf_interface_address *addresses;
+	int count;
+
+	host->is_local = hf_next_hop_is_local;
+	host->gossip_address.family = f->cluster.own_family;
+	memcpy(host->gossip_address.word, f->cluster.own_address, sizeof(f->cluster.own_address));
+	if (f->are_addresses_current)
+		return;
+	count = hf_netlink_list_addresses(f->netlink, &f->network, &addresses);
+	if (count < 0)
+		return;
+	free(f->addresses);
+	host->addresses = f->addresses = addresses;
+	host->address_count = count;
+	f->are_addresses_current = true;
+}
+
+bool hf_forwarding_is_service_table_stale(struct hf_forwarding *f, struct hf_ms now)
+{
+	const struct hf_pools *p = f->pools;
+
+	update_host_facts(f);
+	return hf_service_drains_any_expired(&p->service_drains, now) ||
+	       hf_closed_vips_digest(p->services, f->plan->config, &p->host) !=
+		       p->closed_vips_digest;
+}
+
 static int apply_plan(struct hf_forwarding *f, const struct hf_plan *plan, struct hf_ms now)
 {
 	int err = hf_backends_apply(f->backends, plan, now);
@@ -291,6 +323,7 @@ static int apply_plan(struct hf_forwarding *f, const struct hf_plan *plan, struc
 		return err;
 	}
 	f->plan = plan;
+	update_host_facts(f);
 	err = query_routes(f, false);
 	if (!err)
 		err = hf_forwarding_write(f);
@@ -321,8 +354,10 @@ int hf_forwarding_on_netlink(struct hf_forwarding *f, struct hf_netlink_changes 
 		hf_error("can't read the kernel's network changes: %s", strerror(-err));
 		return err;
 	}
-	if (changes->routes)
+	if (changes->routes) {
+		f->are_addresses_current = false;
 		err = query_routes(f, true);
+	}
 	if (!err && (changes->routes || changes->links_or_neighbours))
 		err = hf_forwarding_write(f);
 	return err;

@@ -48,6 +48,10 @@ void hf_forwarding_set_interfaces(struct hf_forwarding *forwarding, char *const 
 int hf_forwarding_apply(struct hf_forwarding *forwarding, const struct hf_plan *plan,
 			const struct hf_plan *old_plan, struct hf_ms now);
 
+/* Whether the plan must be applied again, because a service's drain has ended, or other addresses
+ * are to be closed (plan/core/closed_vips.h). */
+bool hf_forwarding_is_service_table_stale(struct hf_forwarding *forwarding, struct hf_ms now);
+
 /* Reads the kernel's network changes, and updates the maps. Call it when the netlink socket is
  * readable. Also reports to the caller in *changes what has changed. */
 int hf_forwarding_on_netlink(struct hf_forwarding *forwarding, struct hf_netlink_changes *changes);

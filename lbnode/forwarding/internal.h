@@ -12,7 +12,9 @@ struct hf_forwarding {
 	struct hf_dataplane *dataplane;
 	struct hf_netlink *netlink;
 	struct hf_backends *backends;
-	struct hf_network network; /* the kernel's links and neighbours */
+	struct hf_network network;		/* the kernel's links and neighbours */
+	struct hf_interface_address *addresses; /* the storage of pools->host.addresses */
+	bool are_addresses_current;
 	struct hf_nexthops nexthops;
 	struct hf_uplinks uplinks; /* network/uplink_probes.c decides which have failed */
 	struct hf_detour *detours; /* the host routes that are installed to avoid failed uplinks */

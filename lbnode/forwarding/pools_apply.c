@@ -40,7 +40,7 @@ struct staged_plan {
 	bool is_in_plan[HF_MAX_POOLS]; /* indexed by pool id */
 	uint16_t service_ids[HF_MAX_SERVICES];
 	int services_fd;
-	uint64_t services_digest;
+	uint64_t services_digest, closed_vips_digest;
 	struct hf_service_table *service_table; /* the contents of the map `services_fd` */
 	uint32_t pool_count;			/* number of pools staged so far */
 };
@@ -186,6 +186,8 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 		hf_error("can't build the service table: %s", strerror(-err));
 		return err;
 	}
+	staged->closed_vips_digest =
+		hf_closed_vips_mark(table, p->services ?: p->adopted_services, config, &p->host);
 	staged->services_fd = create_service_map(p, table);
 	err = staged->services_fd < 0 ? staged->services_fd : 0;
 	/* Ids are reused, so reset the counters of a new service's id, and (below) what is known
@@ -328,6 +330,7 @@ static int install_staged(struct hf_pools *p, struct staged_plan *staged, struct
 		p->adopted_services = NULL;
 		p->services = staged->service_table;
 		staged->service_table = NULL;
+		p->closed_vips_digest = staged->closed_vips_digest;
 		mark_indirect_changes(p, staged, now);
 		remove_unused_pools(p, staged);
 		hf_pools_collect_services(p);

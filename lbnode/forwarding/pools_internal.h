@@ -7,6 +7,7 @@
 #include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/core/comparison.h"
+#include "lbnode/plan/core/closed_vips.h"
 #include "lbnode/plan/core/disagreement.h"
 #include "lbnode/plan/core/drain_kv.h"
 #include "lbnode/plan/core/memberships.h"
@@ -87,6 +88,8 @@ struct hf_pools {
 	struct hf_service_table *services; /* the installed service table; NULL: none yet */
 	/* Removed services that drain; they are also in `services`. */
 	struct hf_service_drains service_drains;
+	struct hf_host_facts host;
+	uint64_t closed_vips_digest; /* of the marks in `services` */
 	struct hf_server_id_maps server_id_maps;
 	/* The previous lbnode's service table; NULL once the first plan is installed. */
 	struct hf_service_table *adopted_services;

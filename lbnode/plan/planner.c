@@ -309,13 +309,12 @@ int hf_planner_reapply(struct hf_planner *planner, struct hf_ms now)
 	return hf_forwarding_apply(planner->deps.forwarding, planner->plan, NULL, now);
 }
 
-void hf_planner_drop_drained_services(struct hf_planner *planner, struct hf_ms now)
+void hf_planner_refresh_services(struct hf_planner *planner, struct hf_ms now)
 {
-	struct hf_pools *pools = hf_forwarding_pools(planner->deps.forwarding);
+	struct hf_forwarding *forwarding = planner->deps.forwarding;
 
-	/* Applying the same plan again builds a service table without them. */
-	if (hf_service_drains_any_expired(hf_pools_service_drains(pools), now))
-		hf_pools_apply(pools, planner->plan, now);
+	if (hf_forwarding_is_service_table_stale(forwarding, now))
+		hf_pools_apply(hf_forwarding_pools(forwarding), planner->plan, now);
 }
 
 static void on_members_changed(void *context)

@@ -60,8 +60,8 @@ void hf_planner_schedule(void *planner);
  * changed: the drains or backends that were learned from other nodes, or the shadow mode. Returns 0
  * or a negative errno, which is logged. */
 int hf_planner_reapply(struct hf_planner *planner, struct hf_ms now);
-/* Removes the services whose drain has ended from the data plane. Call it every second. */
-void hf_planner_drop_drained_services(struct hf_planner *planner, struct hf_ms now);
+/* Rebuilds the service table if it is stale. Call it every second. */
+void hf_planner_refresh_services(struct hf_planner *planner, struct hf_ms now);
 /* Checks which backends are also load balancer nodes (node_tunnels.h), which removed backends still
  * have flows, and in which pools this node's backends differ from the other nodes'. Call it every
  * second. */

@@ -19,6 +19,12 @@ bool hf_subnet_read(const struct ifaddrs *entry, struct hf_address *address,
 /* Whether an entry of getifaddrs() is an address without a subnet (/32, /128). */
 bool hf_ifaddr_has_no_subnet(const struct ifaddrs *entry);
 
+/* Whether an interface with these IFF_* flags leads nowhere, like the loopback device. */
+static inline bool hf_interface_is_dummy(uint32_t flags)
+{
+	return flags & (IFF_LOOPBACK | IFF_NOARP) && !(flags & IFF_POINTOPOINT);
+}
+
 /* Finds the interface whose subnet contains the whole prefix, and sets *own to this machine's
  * address on it. Addresses without a subnet (/32, /128) don't count. Returns 0, -ENOENT if there is
  * no such interface, -EADDRINUSE if *own is inside the prefix, or another negative errno. */

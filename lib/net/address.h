@@ -25,6 +25,13 @@ struct hf_prefix {
 	uint32_t length;
 };
 
+/* An address that an interface of this host has. */
+struct hf_interface_address {
+	struct hf_address address;
+	struct hf_prefix subnet;
+	bool is_on_dummy; /* the interface is the loopback device or a dummy, and leads nowhere */
+};
+
 /* Both functions return 0, or -EINVAL for what is neither an IPv4 nor an IPv6 address (or prefix).
  * A bare address is a prefix of its full length; bits beyond the length are cleared. */
 int hf_address_parse(const char *text, struct hf_address *address);

@@ -236,9 +236,10 @@ static void judge_flow(const struct seen *s, struct oracle_answer *a)
 	bool to_tunnel = s->protocol == 17 && get(u + 2, 2) == 6080;
 
 	a->service = find(s->world, s->family, s->destination, s->protocol, get(u + 2, 2));
+	a->is_closed = !a->service && !to_tunnel && is_vip(s->world, s->family, s->destination);
 	if (!a->service)
 		return end(a,
-			   to_tunnel && (is_own(s) || is_vip(s->world, s->family, s->destination))
+			   (to_tunnel && is_own(s)) || is_vip(s->world, s->family, s->destination)
 				   ? ORACLE_DROP
 				   : ORACLE_PASS);
 	if (!may_be_a_client(s) || to_tunnel)
@@ -338,7 +339,7 @@ static void judge_fragment(struct seen *s, struct oracle_answer *a)
 		end(a, ORACLE_DROP);
 	else
 		judge_flow(s, a);
-	a->is_first = a->verdict == ORACLE_PASS || a->reached;
+	a->is_first = a->is_closed || a->reached;
 }
 
 static void judge(struct seen *s, enum looks looks, struct oracle_answer *a)

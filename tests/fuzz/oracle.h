@@ -53,6 +53,7 @@ struct oracle_answer {
 	struct oracle_flow flow; /* of what is forwarded, but for fragments that follow */
 	bool reached;		 /* it is a flow's, and a backend was found for it */
 	bool pins;		 /* a pin must be there after it */
+	bool is_closed;		 /* it is for a VIP, and for no service */
 	bool is_fragment;
 	bool is_first; /* it leaves a note */
 	bool is_split; /* it is whole, and the agent is to fragment it, which may end a note */

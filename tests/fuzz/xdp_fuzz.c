@@ -466,15 +466,14 @@ static const char *check_follower(struct fuzz *f, uint32_t verdict)
 	int backend;
 
 	if (verdict == XDP_DROP)
-		return d->noted && time(NULL) - d->noted < NOTE_SECONDS && d->backend >= 0 &&
+		return d->noted && time(NULL) - d->noted < NOTE_SECONDS && d->backend > 0 &&
 				       !d->has_lost_id && !d->is_too_big && f->answer.length < 1400
 			       ? "dropped, though its first one has come"
 			       : NULL;
 	if (!d->noted)
 		return "placed, though its first one has not come";
 	if (verdict == XDP_PASS)
-		return d->backend == 0 ? check_untouched(f)
-				       : "passed, though its first one was not";
+		return "passed, though it is for a VIP";
 	fault = check_forwarded(f, &backend);
 	if (!fault && d->backend >= 0 && backend != d->backend)
 		fault = "another backend than its first one's";
@@ -489,9 +488,8 @@ static void note(struct fuzz *f)
 
 	d->noted = time(NULL);
 	d->has_lost_id = false;
-	d->is_too_big = f->answer.verdict != ORACLE_PASS && !f->answer.fits;
-	d->backend =
-		f->answer.verdict == ORACLE_PASS ? 0 : recall(&flows, &f->answer.flow)->backend;
+	d->is_too_big = !f->answer.is_closed && !f->answer.fits;
+	d->backend = f->answer.is_closed ? 0 : recall(&flows, &f->answer.flow)->backend;
 }
 
 static const char *check(struct fuzz *f, uint32_t verdict)

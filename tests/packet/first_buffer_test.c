@@ -80,7 +80,7 @@ static void nodes_forward_them(void **state)
 			   HF_TCP_ACK, payload);
 		expect_the_same(h.bpf->progs.holdfast, &f, XDP_TX);
 	}
-	frame_flow(&f, IPPROTO_TCP, "192.0.2.99", 1234, "203.0.113.1", 81, HF_TCP_ACK, 900);
+	frame_flow(&f, IPPROTO_TCP, "192.0.2.99", 1234, "203.0.113.2", 81, HF_TCP_ACK, 900);
 	expect_the_same(h.bpf->progs.holdfast, &f, XDP_PASS);
 	harness_close(&h);
 }

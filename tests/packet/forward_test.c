@@ -349,17 +349,13 @@ static void what_is_not_ours_passes_whole(void **state)
 	(void)state;
 	tcp(&f, "203.0.113.9", 80, HF_TCP_SYN, 0);
 	passed(&f);
-	frame_flow(&f, IPPROTO_TCP, CLIENT4, 1, "203.0.113.1", 81, HF_TCP_SYN, 0);
-	passed(&f);
-	frame_flow(&f, IPPROTO_UDP, CLIENT4, 1, "203.0.113.1", 80, 0, 0);
-	passed(&f);
 	frame_flow(&f, IPPROTO_TCP, CLIENT6, 1, "2001:db8:cafe::9", 80, HF_TCP_SYN, 0);
 	passed(&f);
-	/* ARP, and other protocols to a VIP, are the kernel's. */
+	/* ARP is the kernel's. */
 	tcp(&f, "203.0.113.1", 80, HF_TCP_SYN, 0);
 	f.bytes[12] = 0x08, f.bytes[13] = 0x06;
 	passed(&f);
-	tcp(&f, "203.0.113.1", 80, HF_TCP_SYN, 0);
+	tcp(&f, "203.0.113.9", 80, HF_TCP_SYN, 0);
 	f.bytes[f.l3 + 9] = IPPROTO_GRE;
 	frame_finish_ip(&f);
 	passed(&f);
@@ -376,7 +372,7 @@ static void all_ports(void **state)
 		frame_flow(&f, IPPROTO_TCP, CLIENT4, 1234, "203.0.113.4", ports[i], HF_TCP_SYN, 5);
 		forwarded(&f);
 		frame_flow(&f, IPPROTO_UDP, CLIENT4, 1234, "203.0.113.4", ports[i], 0, 5);
-		passed(&f);
+		expect_dropped(&h, &f, HF_COUNT_DROP_NO_SERVICE);
 	}
 }
 

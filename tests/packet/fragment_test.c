@@ -226,11 +226,6 @@ static void fragments_for_others_pass(void **state)
 	struct frame f;
 
 	(void)state;
-	first(&f, false, 6000, 600);
-	f.bytes[f.l4 + 2] = 0x12; /* a port without a service */
-	expect_passed(&h, &f);
-	other(&f, false, 600, 126, false);
-	expect_passed(&h, &f);
 	other(&f, false, 601, 126, false); /* a large ping's */
 	f.bytes[f.l3 + 9] = IPPROTO_ICMP;
 	frame_finish_ip(&f);

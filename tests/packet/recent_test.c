@@ -219,7 +219,7 @@ static void next_hops_services_and_backends_count(void **state)
 	harness_set_down(&h, to - 1, false);
 	begin_train(81, 5002);
 	harness_apply(&h, SERVICES POOLS);
-	assert_int_equal(send_one(81, 5002, HF_TCP_ACK), XDP_PASS);
+	assert_int_equal(send_one(81, 5002, HF_TCP_ACK), XDP_DROP);
 	harness_apply(&h, SERVICES MORE POOLS);
 }
 

@@ -97,7 +97,7 @@ static int send_portless(uint8_t protocol, const char *from, const char *to)
 	return destination_of(&f);
 }
 
-static void pass(uint8_t protocol, const char *to, uint16_t port)
+static void expect_no_service(uint8_t protocol, const char *to, uint16_t port, bool is_vip)
 {
 	struct frame f;
 
@@ -105,7 +105,10 @@ static void pass(uint8_t protocol, const char *to, uint16_t port)
 		frame_flow(&f, protocol, "192.0.2.99", 1234, to, port, HF_TCP_SYN, 0);
 	else
 		make_portless(&f, protocol, "192.0.2.99", to);
-	expect_passed(&h, &f);
+	if (is_vip)
+		expect_dropped(&h, &f, HF_COUNT_DROP_NO_SERVICE);
+	else
+		expect_passed(&h, &f);
 }
 
 static void every_address_of_a_prefix_is_a_vip(void **state)
@@ -121,8 +124,8 @@ static void every_address_of_a_prefix_is_a_vip(void **state)
 				 send_flow(IPPROTO_TCP, "192.0.2.99", 1000, vip, 80));
 	}
 	assert_true(seen & (seen - 1)); /* not all on one backend */
-	pass(IPPROTO_TCP, "203.0.113.16", 80);
-	pass(IPPROTO_TCP, "203.0.113.3", 81);
+	expect_no_service(IPPROTO_TCP, "203.0.113.16", 80, false);
+	expect_no_service(IPPROTO_TCP, "203.0.113.3", 81, true);
 }
 
 static void services_have_ranges_of_ports(void **state)
@@ -130,9 +133,9 @@ static void services_have_ranges_of_ports(void **state)
 	(void)state;
 	assert_int_not_equal(send_flow(IPPROTO_UDP, "192.0.2.99", 1, "203.0.113.32", 5000), 0);
 	assert_int_not_equal(send_flow(IPPROTO_UDP, "192.0.2.99", 1, "203.0.113.32", 5999), 0);
-	pass(IPPROTO_UDP, "203.0.113.32", 4999);
-	pass(IPPROTO_UDP, "203.0.113.32", 6000);
-	pass(IPPROTO_TCP, "203.0.113.32", 5000);
+	expect_no_service(IPPROTO_UDP, "203.0.113.32", 4999, true);
+	expect_no_service(IPPROTO_UDP, "203.0.113.32", 6000, true);
+	expect_no_service(IPPROTO_TCP, "203.0.113.32", 5000, true);
 }
 
 static void other_protocols_go_by_addresses(void **state)
@@ -149,7 +152,7 @@ static void other_protocols_go_by_addresses(void **state)
 	/* It has a pin, as a UDP flow has. */
 	harness_apply(&h, many);
 	assert_int_equal(send_portless(IPPROTO_GRE, "192.0.2.99", "203.0.113.34"), backend);
-	pass(IPPROTO_GRE, "203.0.113.33", 0);
+	expect_no_service(IPPROTO_GRE, "203.0.113.33", 0, true);
 	assert_int_not_equal(send_flow(IPPROTO_TCP, "192.0.2.99", 1, "203.0.113.34", 81), 0);
 }
 

@@ -47,12 +47,15 @@ HF_INLINE struct hf_outcome hf_drop_if_vip(const struct hf_service_table *table,
 	return hf_is_vip(table, p->destination, p->family) ? hf_drop(reason) : hf_pass();
 }
 
-/* Returns the outcome for a packet that matches no service. If it is for another port of a VIP,
- * `drops_other_ports` decides. */
+/* Returns the outcome for a packet that matches no service. The kernel must not get it if it is for
+ * a VIP, or any program that listens on all addresses would be exposed there. */
 HF_INLINE struct hf_outcome hf_handle_no_service(const struct hf_service_table *table,
 						 const struct hf_packet *p)
 {
-	return drops_other_ports ? hf_drop_if_vip(table, p, HF_COUNT_DROP_NO_SERVICE) : hf_pass();
+	const struct hf_service *marker = hf_find_marker(table, p->destination, p->family);
+
+	return marker && !(marker->id & HF_MARKER_OWN) ? hf_drop(HF_COUNT_DROP_NO_SERVICE)
+						       : hf_pass();
 }
 
 /* Counts one packet of `length` bytes, and one flow if `is_new`. `t` may be NULL. */

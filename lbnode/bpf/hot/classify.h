@@ -28,13 +28,11 @@ __attribute__((noinline)) int hf_parse_current(hf_context *ctx)
 
 /* Parses the ports of a datagram's first fragment. Returns an enum hf_parsed. Not static, so that
  * the verifier checks it only once. */
-__attribute__((noinline)) int hf_parse_fragment_ports(hf_context *ctx)
+__attribute__((noinline)) int hf_parse_fragment_ports(hf_context *ctx, struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
-	struct hf_packet_meta *meta = hf_current_packet();
 
-	return meta ? hf_parse_first_fragment(&meta->packet, hf_l3_header(&meta->packet, data), end)
-		    : HF_PARSED_MALFORMED;
+	return p ? hf_parse_first_fragment(p, hf_l3_header(p, data), end) : HF_PARSED_MALFORMED;
 }
 
 /* Parses the packet that an ICMP error quotes. Returns an enum hf_parsed. Not static, so that the

@@ -182,12 +182,12 @@ HF_INLINE struct hf_outcome hf_hot_find_service(const struct hf_cached_flow *cac
 	if (!HF_LIKELY(f->service)) {
 		const struct hf_packet flow = hf_cached_tuple(cached, p->family);
 
-		if (hf_may_be_vip(f->table, flow.destination, flow.family))
-			f->service = hf_service_find_tcp_udp(f->table, &flow);
+		if (!hf_may_be_vip(f->table, flow.destination, flow.family))
+			return hf_is_tunnel(&flow, HF_PARSED_FLOW) ? hf_to_general_path()
+								   : hf_pass();
+		f->service = hf_service_find_tcp_udp(f->table, &flow);
 		if (!f->service)
-			return hf_is_tunnel(&flow, HF_PARSED_FLOW)
-				       ? hf_to_general_path()
-				       : hf_handle_no_service(f->table, &flow);
+			return hf_to_general_path();
 	}
 	/* Only the general path applies a service's `allow` and `deny` lists. */
 	return HF_LIKELY(!hf_has_filter(f->service)) ? hf_continue() : hf_to_general_path();

@@ -80,7 +80,7 @@
 		   "after a change")                                                               \
 	X(DROP_STRAY, "packets that no backend knows: beyond their rate limit, or as nodes "       \
 		      "change")                                                                    \
-	X(DROP_NO_SERVICE, "packets for a VIP's port without a service, with `kubernetes: true`")  \
+	X(DROP_NO_SERVICE, "packets for a port or protocol of a VIP that has no service")          \
 	X(DROP_DENIED, "packets of clients that a service's `allow` or `deny` shuts out")          \
 	X(FRAGMENTED, "IPv4 packets fragmented to fit the tunnel; bad if frequent: raise the MTU")
 

@@ -43,9 +43,6 @@ const volatile __u32 jiffy_us = 1000; /* length of a jiffy, which BPF can't find
 /* The AES tables for decoding encrypted QUIC connection IDs. */
 const volatile struct hf_aes_box aes_encrypt = {};
 const volatile struct hf_aes_box aes_decrypt = {};
-/* Whether to drop packets for a VIP's ports that have no service. Set if VIPs are not local
- * addresses, since the kernel would route such packets back to the router. */
-const volatile bool drops_other_ports = false;
 
 /* This node's MAC addresses, written by lbnode; 0 ends the list. */
 __u64 macs[HF_MACS_MAX] = {};

@@ -309,11 +309,18 @@ HF_INLINE bool hf_may_be_vip(const struct hf_service_table *table, const __u32 a
 		hf_may_be_in_prefix(table, query.low, query.high));
 }
 
-/* Whether the address is a VIP. The look-up with port 0 and protocol 0 finds its marker cell. */
+/* Returns the most specific marker cell for the address, or NULL if it is not a VIP. */
+HF_INLINE const struct hf_service *hf_find_marker(const struct hf_service_table *table,
+						  const __u32 address[4], __u8 family)
+{
+	return HF_UNLIKELY(hf_may_be_vip(table, address, family))
+		       ? hf_service_find_by_destination(table, address, family, 0, 0)
+		       : NULL;
+}
+
 HF_INLINE bool hf_is_vip(const struct hf_service_table *table, const __u32 address[4], __u8 family)
 {
-	return HF_UNLIKELY(hf_may_be_vip(table, address, family)) &&
-	       hf_service_find_by_destination(table, address, family, 0, 0);
+	return hf_find_marker(table, address, family);
 }
 
 _Static_assert(HF_SERVICE_CELLS == 1 << 15, "hf_service_hash() gives 15 bits");

@@ -452,6 +452,12 @@ struct hf_service {
 	__u32 vip_bits : 8;    /* prefix length of the service's VIPs */
 };
 
+/* The bits of a marker cell's `id`. */
+enum hf_marker_flag {
+	HF_MARKER_OWN = 1,	  /* the host's own address, whose other ports stay open */
+	HF_MARKER_NO_SERVICE = 2, /* no service has exactly this address or prefix */
+};
+
 /* Finding a packet's service may take several hash look-ups, called passes. The first pass finds
  * services on single addresses, and its id is the address family, 4 or 6. Each struct
  * hf_lookup_pass describes an extra pass, for prefixes of one length or for draining services. Its

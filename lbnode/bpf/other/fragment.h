@@ -100,9 +100,10 @@ HF_INLINE const struct hf_datagram_entry *hf_lookup_datagram(const struct hf_pac
 	return NULL;
 }
 
-HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_packet_meta *meta)
+HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_packet_meta *meta,
+						     const struct hf_service_table *table)
 {
-	enum hf_parsed parsed = hf_parse_fragment_ports(ctx);
+	enum hf_parsed parsed = hf_parse_fragment_ports(ctx, &meta->packet);
 
 	if (!hf_has_flow(parsed))
 		return hf_drop(parsed == HF_PARSED_EXTENSIONS ? HF_COUNT_DROP_EXTENSIONS
@@ -113,11 +114,9 @@ HF_INLINE struct hf_outcome hf_handle_first_fragment(hf_context *ctx, struct hf_
 	 * go there. */
 	if (hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT))
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);
-	if (drops_other_ports)
-		return hf_drop(HF_COUNT_DROP_NO_SERVICE);
-	/* An entry without a backend passes the other fragments to the kernel, too. */
+	/* An entry without a backend makes the other fragments share this one's fate. */
 	hf_store_datagram(meta, (struct hf_datagram_entry){ .backend = HF_NO_BACKEND });
-	return hf_pass();
+	return hf_handle_no_service(table, &meta->packet);
 }
 
 HF_INLINE struct hf_outcome hf_forward_fragment(hf_context *ctx, const struct hf_packet_meta *meta,
@@ -137,6 +136,7 @@ HF_INLINE struct hf_outcome hf_forward_fragment(hf_context *ctx, const struct hf
 
 /* Forwards a fragment other than the first, by its datagram's entry. */
 HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_packet_meta *meta,
+						     const struct hf_service_table *table,
 						     bool is_held)
 {
 	const struct hf_datagram_entry *entry = hf_lookup_datagram(meta);
@@ -150,7 +150,8 @@ HF_INLINE struct hf_outcome hf_handle_later_fragment(hf_context *ctx, struct hf_
 		hf_meta_set_later_fragment(meta);
 		return hf_tail_call_or_drop(HF_PROG_SEARCH);
 	}
-	return entry->backend ? hf_forward_fragment(ctx, meta, entry) : hf_pass();
+	return entry->backend ? hf_forward_fragment(ctx, meta, entry)
+			      : hf_handle_no_service(table, &meta->packet);
 }
 
 /* Handles any fragment. `is_held` means that lbnode has queued or created it, so it must now be
@@ -173,8 +174,8 @@ HF_INLINE struct hf_outcome hf_handle_fragment(hf_context *ctx, bool is_held)
 		return hf_drop(HF_COUNT_DROP_MALFORMED);
 	meta->datagram_key = hf_datagram_key(p);
 	if (p->fragment_offset)
-		return hf_handle_later_fragment(ctx, meta, is_held);
-	return hf_handle_first_fragment(ctx, meta);
+		return hf_handle_later_fragment(ctx, meta, table, is_held);
+	return hf_handle_first_fragment(ctx, meta, table);
 }
 
 /* For a fragment that another node or a backend has sent here: stores its datagram key in `meta`,
@@ -186,7 +187,7 @@ HF_INLINE bool hf_classify_fragment(hf_context *ctx, struct hf_packet_meta *meta
 		hf_meta_set_later_fragment(meta);
 		return true;
 	}
-	if (!hf_has_flow(hf_parse_fragment_ports(ctx)))
+	if (!hf_has_flow(hf_parse_fragment_ports(ctx, &meta->packet)))
 		return false;
 	hf_classify_flow(&meta->packet, HF_KIND_FIRST_FRAGMENT);
 	return true;

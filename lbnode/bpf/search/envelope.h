@@ -18,6 +18,7 @@
 #include "lbnode/bpf/search/last_chance/claim.h"
 #include "lbnode/bpf/search/target.h"
 #include "lbnode/bpf/other/fragment.h"
+#include "lbnode/bpf/other/own_tunnel.h"
 #include "lbnode/bpf/search/returned.h"
 
 /* Returns the EtherType of the packet in the envelope, or 0 if this is not an envelope that this
@@ -216,8 +217,9 @@ HF_INLINE struct hf_outcome hf_handle_tunnel_port(hf_context *ctx)
 	if (!c || c->own_family != p->family ||
 	    !hf_address_words_equal(c->own_address, p->destination) ||
 	    (backend_interface && !hf_is_envelope(ctx, p)))
-		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW) ? hf_drop(HF_COUNT_DROP_TUNNEL)
-								    : hf_pass();
+		return hf_is_tunnel_to_us(table, p, HF_PARSED_FLOW)
+			       ? hf_drop(HF_COUNT_DROP_TUNNEL)
+			       : hf_handle_other_tunnel(ctx, table, p);
 	if (!hf_is_peer(c, p->source))
 		return hf_drop(HF_COUNT_DROP_TUNNEL);
 	return hf_handle_envelope(ctx, meta, c);

@@ -23,6 +23,7 @@ struct hf_link {
 	bool up;       /* administratively up, and has a carrier */
 	bool ethernet; /* the link uses MAC addresses */
 	bool is_bond;
+	bool is_dummy; /* the link leads nowhere, like the loopback device */
 };
 
 struct hf_neighbour {

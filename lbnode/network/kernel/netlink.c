@@ -18,8 +18,10 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/base/array.h"
 #include "lib/base/log.h"
 #include "lib/kernel/netlink.h"
+#include "lib/kernel/subnet.h"
 #include "lib/packet/own_backend.h"
 
 #define READ_BUFFER_SIZE    32768 /* as large as the kernel's own dump buffers */
@@ -116,6 +118,7 @@ static int apply_link_message(const struct nlmsghdr *message, struct hf_network 
 		.ifindex = info->ifi_index,
 		.up = (info->ifi_flags & IFF_UP) && (info->ifi_flags & IFF_RUNNING),
 		.ethernet = info->ifi_type == ARPHRD_ETHER,
+		.is_dummy = hf_interface_is_dummy(info->ifi_flags),
 	};
 
 	if (info->ifi_family == AF_BRIDGE) /* about a bridge port, not about the link itself */
@@ -403,6 +406,55 @@ int hf_netlink_set_all_lifetimes(struct hf_netlink *nl, uint32_t seconds)
 		err = hf_netlink_set_address_lifetime(nl, list.ifindex[i], &list.address[i],
 						      seconds);
 	return err ? err : (int)list.count;
+}
+
+struct address_list {
+	const struct hf_network *network;
+	struct hf_interface_address *all;
+	uint32_t count;
+	bool lacks_memory;
+};
+
+static int collect_address(const struct nlmsghdr *message, void *data)
+{
+	const struct ifaddrmsg *ifa = mnl_nlmsg_get_payload(message);
+	const struct nlattr *attrs[IFA_MAX + 1] = { 0 };
+	struct address_list *list = data;
+	const struct hf_link *link = hf_network_link(list->network, ifa->ifa_index);
+	struct hf_address address;
+
+	hf_netlink_parse_attrs(message, sizeof(*ifa), attrs, IFA_MAX);
+	/* If there is an IFA_LOCAL, IFA_ADDRESS may be a peer's. */
+	if (is_expiring_address(message) ||
+	    !hf_netlink_attr_address(attrs[IFA_LOCAL] ?: attrs[IFA_ADDRESS], ifa->ifa_family,
+				     &address))
+		return MNL_CB_OK;
+	if (HF_ARRAY_RESERVE(list->all, list->count + 1))
+		list->all[list->count++] = (struct hf_interface_address){
+			address, hf_prefix_of(&address, ifa->ifa_prefixlen), link && link->is_dummy
+		};
+	else
+		list->lacks_memory = true;
+	return MNL_CB_OK;
+}
+
+int hf_netlink_list_addresses(struct hf_netlink *nl, const struct hf_network *network,
+			      struct hf_interface_address **addresses)
+{
+	struct address_list list = { .network = network };
+	int err = -EINTR;
+
+	for (int i = 0; i < HF_NETLINK_DUMP_TRIES && err == -EINTR; i++) {
+		list.count = 0;
+		err = dump(nl, RTM_GETADDR, sizeof(struct ifaddrmsg), AF_UNSPEC, collect_address,
+			   &list);
+	}
+	if (err || list.lacks_memory) {
+		free(list.all);
+		return err ?: -ENOMEM;
+	}
+	*addresses = list.all;
+	return (int)list.count;
 }
 
 struct interface_list {

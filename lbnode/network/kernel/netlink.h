@@ -79,6 +79,11 @@ int hf_netlink_set_address_lifetime(struct hf_netlink *netlink, uint32_t ifindex
  * there were, or a negative errno. */
 int hf_netlink_set_all_lifetimes(struct hf_netlink *netlink, uint32_t seconds);
 
+/* Lists the interfaces' addresses, except expiring ones, and returns their number. The caller frees
+ * *addresses. */
+int hf_netlink_list_addresses(struct hf_netlink *netlink, const struct hf_network *network,
+			      struct hf_interface_address **addresses);
+
 /* Writes the names of the interfaces that default routes use, and of the `extra_count` interfaces
  * in `extra`, at most `capacity` in all. For a VLAN device it writes the device below, since only
  * that one runs XDP programs. Returns the number of names, or a negative errno. */

@@ -75,22 +75,37 @@ static void set_vip_bit(struct hf_service_table *table, struct hf_service_query 
 	table->has_vip[at / 64] |= 1ULL << at % 64;
 }
 
-/* Adds a marker cell, without protocol and ports, which says that the service's addresses are VIPs.
- * The data plane needs it for packets without ports, such as fragments. Returns false if the cell
- * does not fit. */
-static bool add_vip_marker(struct hf_service_table *table, const struct hf_service *service)
+struct hf_service hf_marker_key(const struct hf_prefix *vips)
 {
-	const struct hf_service_query key = { hf_get_word_pair(service->address),
-					      hf_get_word_pair(service->address + 2), 0, 0, 0 };
-	struct hf_service marker = *service;
+	struct hf_service key = { .family = vips->address.family, .vip_bits = vips->length };
 
-	marker.ports = marker.protocol = marker.is_draining = 0;
-	set_vip_bit(table, key);
+	memcpy(key.address, vips->address.word, sizeof(key.address));
+	return key;
+}
+
+bool hf_service_table_mark(struct hf_service_table *table, const struct hf_prefix *vips,
+			   uint16_t flags)
+{
+	const struct hf_service marker = hf_marker_key(vips);
+
+	set_vip_bit(table,
+		    (struct hf_service_query){ .low = hf_get_word_pair(marker.address),
+					       .high = hf_get_word_pair(marker.address + 2) });
 	/* For a prefix, also set the bit of the enclosing prefix of the shortest supported length.
 	 * One test in the data plane then covers all lengths. */
-	if (service->vip_bits < 8 * hf_address_length(service->family))
-		set_vip_bit(table, hf_widest_prefix_of(service->address, service->family));
-	return add_pass(table, &marker) && add_service(table, &marker);
+	if (!hf_prefix_is_host(vips))
+		set_vip_bit(table, hf_widest_prefix_of(marker.address, marker.family));
+	if (!add_pass(table, &marker) || !add_service(table, &marker))
+		return false;
+	table->cell[hf_service_cell_index(table, &marker)].id = flags;
+	return true;
+}
+
+static bool add_vip_marker(struct hf_service_table *table, const struct hf_service *service)
+{
+	const struct hf_prefix vips = hf_service_vips(service);
+
+	return hf_service_table_mark(table, &vips, 0);
 }
 
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service)

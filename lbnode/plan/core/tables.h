@@ -38,6 +38,13 @@ int hf_service_table_build(struct hf_service_table *table, const struct hf_confi
  * Returns false if the table has no free cell for it. */
 bool hf_service_table_add(struct hf_service_table *table, const struct hf_service *service);
 
+/* Returns the key of the marker cell for these VIPs. */
+struct hf_service hf_marker_key(const struct hf_prefix *vips);
+/* Adds the marker cell, or replaces its bits of enum hf_marker_flag. Returns false if the table has
+ * no free cell for it. */
+bool hf_service_table_mark(struct hf_service_table *table, const struct hf_prefix *vips,
+			   uint16_t flags);
+
 /* Fills slots[0..table_size-1] with the backend id for each slot of the pool's Maglev table.
  * `positions` is the precomputed result of hf_choices_compute(); if NULL, it is computed here.
  * Returns 0 or -ENOMEM. */
