@@ -42,6 +42,7 @@ add_library(lbctl_problems STATIC
     problems/next_hops.c
     problems/node.c
     problems/link_mtu.c
+    problems/lockouts.c
     problems/pools.c
     problems/seeds.c
     problems/services.c

@@ -178,6 +178,7 @@ add_library(lbnode_flows_core STATIC
     flows/core/fragmenter.c
     flows/core/query_retries.c
     flows/core/fragment_queue.c
+    flows/core/lockout.c
     flows/core/offers.c
     flows/core/sharing.c
     flows/core/sweep_counts.c
@@ -358,7 +359,9 @@ target_link_libraries(lbnode_config_core PUBLIC holdfast messages)
 add_library(lbnode_config STATIC
     config/catch_up.c
     config/changes.c
+    config/file_progress.c
     config/file_watch.c
+    config/watched_files.c
     config/journal_file.c
     config/lbctl_process.c
     config/messages.c

@@ -38,6 +38,7 @@ add_library(holdfast STATIC
     config/validate_routes.c
     config/validate_services.c
     config/validate_l2.c
+    config/client_file.c
     config/client_list.c
     config/config.c
     config/digest.c
@@ -59,6 +60,7 @@ add_library(holdfast STATIC
     config/summary.c
     config/text_digest.c
     config/values.c
+    config/watched_file.c
     discovery/feed_status.c
     discovery/endpoint_list.c
     discovery/member_file.c

@@ -16,6 +16,7 @@
 #include "lbnode/plan/core/aes.h"
 #include "lbnode/plan/core/filters.h"
 #include "lbnode/plan/core/server_ids.h"
+#include "lbnode/plan/core/service_drains.h"
 #include "lbnode/plan/core/tables.h"
 #include "lib/base/time.h"
 #include "lib/bpf/percpu.h"
@@ -165,6 +166,15 @@ static void set_services(struct harness *h)
 		ids[i] = i;
 	set_filters(h, ids);
 	MUST(hf_service_table_build(table, h->config, ids, ids) == 0, "build services");
+	if (h->old_services) {
+		struct hf_service_drains drains = { .count = 0 };
+
+		MUST(hf_service_drains_update(&drains, h->old_services, table, HF_MS(0),
+					      HF_MS(1)) == 0,
+		     "drain services");
+		hf_service_drains_keep_lists(table, h->config, ids);
+		hf_service_drains_free(&drains);
+	}
 	hf_closed_vips_mark(table, NULL, h->config, &h->host);
 	MUST(bpf_map_update_elem(fd, &zero, table, 0) == 0, "fill services");
 	set(h, h->bpf->maps.services, 0, &fd, sizeof(fd));
@@ -476,6 +486,22 @@ void harness_apply(struct harness *h, const char *yaml)
 	hf_config_free(h->config);
 	load_text(h, yaml);
 	harness_plan(h, 0);
+}
+
+void harness_apply_and_drain(struct harness *h, const char *yaml)
+{
+	static struct hf_service_table old_services;
+	static const uint16_t ids[HF_MAX_SERVICES];
+	const struct hf_config *old_config = h->config;
+
+	MUST(hf_service_table_build(&old_services, old_config, ids, ids) == 0, "build services");
+	hf_plan_delete(h->plan);
+	load_text(h, yaml);
+	MUST(hf_config_inherit_lists(h->config, old_config, NULL) == 0, "inherit lists");
+	hf_config_free(old_config);
+	h->old_services = &old_services;
+	harness_plan(h, 0);
+	h->old_services = NULL;
 }
 
 void harness_set_down(struct harness *h, uint32_t backend, bool down)

@@ -38,7 +38,8 @@ struct harness {
 	const struct hf_config *config;
 	struct hf_plan *plan; /* of its backends; tests may change it */
 	struct hf_backends *backends;
-	struct hf_host_facts host; /* counts from the next harness_apply() on */
+	struct hf_host_facts host;		     /* counts from the next harness_apply() on */
+	const struct hf_service_table *old_services; /* those that it lacks drain; may be NULL */
 	struct hf_memberships *memberships;
 	struct hf_growing_map more_counts, fragments;
 	struct hf_bucket *flows;
@@ -58,6 +59,8 @@ void harness_close(struct harness *h);
 
 /* Takes another configuration, as a reload does. Pools keep their ids by their places. */
 void harness_apply(struct harness *h, const char *yaml);
+/* The same, but removed services drain. All must use the first pool. */
+void harness_apply_and_drain(struct harness *h, const char *yaml);
 
 /* Applies h->plan again, at `now` in ms. */
 void harness_plan(struct harness *h, int64_t now);

@@ -45,6 +45,10 @@ static void add_answers(struct hf_service_sum *sum, const Holdfast__ServiceState
 	sum->silent += s->silent;
 	sum->silent_ms = MAX(sum->silent_ms, s->silent_ms);
 	sum->has_answered |= s->has_answered;
+	sum->lockout_ms = MAX(sum->lockout_ms, s->lockout_ms);
+	sum->is_lockout_sudden |= s->sudden_lockout;
+	if (s->packets)
+		sum->unserved_ms = MIN(sum->unserved_ms, s->quiet_ms);
 	sum->probe_passed |= strcmp(s->backend_probe, "answers") == 0;
 	sum->probe_failed |=
 		strcmp(s->backend_probe, "silent") == 0 || strcmp(s->backend_probe, "refuses") == 0;
@@ -78,6 +82,7 @@ struct hf_service_sum *hf_sum_services(const struct hf_cluster *c, uint32_t *cou
 	sums = hf_allocate(*count, sizeof(*sums));
 	for (uint32_t i = 0; i < *count; i++) {
 		sums[i].first = first->services->services[i];
+		sums[i].unserved_ms = UINT64_MAX;
 		tsearch(&sums[i], &tree, compare_services);
 	}
 	HF_EACH_NODE (n, c) {

@@ -25,6 +25,10 @@ struct hf_service_sum {
 	bool has_answered; /* a backend has answered through some node */
 	/* A probe of the backends has passed, or failed, on at least one node. */
 	bool probe_passed, probe_failed;
+	/* The longest time for which a node has denied all clients, and the shortest time since a
+	 * node has served one. */
+	uint64_t lockout_ms, unserved_ms;
+	bool is_lockout_sudden;
 };
 
 struct hf_service_sum *hf_sum_services(const struct hf_cluster *cluster, uint32_t *count);

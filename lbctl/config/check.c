@@ -134,6 +134,9 @@ static const struct hf_config *load_service_files(const struct hf_config *config
 	for (uint32_t i = 0; i < config->learned.fault_count && i < HF_CONFIG_FAULTS_MAX; i++)
 		if (strcmp(config->learned.faults[i].text, config->learned.client_fault.text) != 0)
 			hf_warning("left out: %s", config->learned.faults[i].text);
+	HF_EACH_IN (list, config->client_files, config->client_file_count)
+		if (list->allows && list->is_loaded && !list->count)
+			hf_warning("%s has no entries, so it allows no client", list->file);
 	return config;
 }
 

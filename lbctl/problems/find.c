@@ -142,6 +142,7 @@ void hf_problems_find(struct hf_problems *problems, const struct hf_cluster *c)
 	hf_find_pool_problems(problems, c);
 	hf_find_conn_list_problems(problems, c);
 	hf_find_missing_services(problems, c);
+	hf_find_lockouts(problems, c);
 	hf_find_silent_vips(problems, c);
 	hf_find_ecmp_problems(problems, c);
 	hf_find_link_mtu_problems(problems, c);

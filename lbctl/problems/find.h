@@ -59,6 +59,8 @@ void hf_find_unanswered_connections(struct hf_problems *problems, const struct h
 				    const struct hf_pool_sum *pools, uint32_t pool_count);
 /* ecmp_share.c: nodes that get none of a VIP's packets, or too many. */
 void hf_find_ecmp_problems(struct hf_problems *problems, const struct hf_cluster *cluster);
+/* lockouts.c: services that deny all who come. */
+void hf_find_lockouts(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* silent_vips.c: VIPs and ports for which no node gets packets. */
 void hf_find_silent_vips(struct hf_problems *problems, const struct hf_cluster *cluster);
 /* services.c: services that a node lacks although it announces their VIP. */

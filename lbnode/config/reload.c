@@ -18,8 +18,8 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
-#include <sys/stat.h>
 
+#include "lbnode/config/watched_files.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/persist/kv_file.h"
@@ -40,14 +40,15 @@
 /* Minimum time between two loads of the watched files, which are slow with thousands of
  * services. */
 #define MIN_CHANGE_GAP_MS 250
-#define FNV_PRIME	  0x100000001b3ULL
 
 int hf_reload_load_files_at_start(struct hf_reload *r, const struct hf_lbnode *lbnode)
 {
 	if (lbnode->config->service_file_count)
 		hf_node_addresses_load(&r->node_addresses, lbnode->instance);
 	return hf_node_addresses_reserve(&r->node_addresses, lbnode->config)
-		       ?: hf_load_watched_files(lbnode->instance, lbnode->config, NULL);
+		       ?: hf_watched_files_load(
+				  &(struct hf_watched_files){ .instance = lbnode->instance },
+				  lbnode->config);
 }
 
 static uint64_t digest_settings(const struct hf_config *config, const struct hf_text_digest *text)
@@ -137,10 +138,10 @@ bool hf_reload_has_client_lists(const struct hf_config *config)
 
 static bool can_read_client_lists(const struct hf_lbnode *lbnode, const struct hf_config *next)
 {
-	/* Among the watched files, the client lists follow the service files. */
-	for (uint32_t i = next->service_file_count; hf_config_watched_file(next, i); i++)
-		hf_load_watched_file(lbnode->instance, next, i, lbnode->config);
-	return hf_reload_has_client_lists(next);
+	const struct hf_watched_files files = { lbnode->instance, lbnode->config,
+						.is_reload = true };
+
+	return hf_watched_files_load_clients(&files, next) == 0 && hf_reload_has_client_lists(next);
 }
 
 /* Dry run: whether a reload would accept this configuration. If not, logs why. */
@@ -273,6 +274,8 @@ static void read_watched_files(uv_work_t *work)
 {
 	struct hf_reload *r = work->data;
 	const struct hf_lbnode *lbnode = r->deps.lbnode;
+	const struct hf_watched_files files = { lbnode->instance, lbnode->config, r->has_drained,
+						r->is_reloading };
 
 	r->work_err = r->next ? 0 : hf_config_reparse(lbnode->config, &r->next);
 	if (!r->work_err)
@@ -284,7 +287,7 @@ static void read_watched_files(uv_work_t *work)
 	if (r->is_reloading)
 		digest_next_config(r);
 	hf_table_budget_set_held(r->next, r->tables_in_use);
-	r->work_err = hf_load_watched_files(lbnode->instance, r->next, lbnode->config);
+	r->work_err = hf_watched_files_load(&files, r->next);
 }
 
 static void on_watched_files_read(uv_work_t *work, int status)
@@ -302,24 +305,6 @@ static void on_watched_files_read(uv_work_t *work, int status)
 		finish_change(r, err);
 }
 
-/* Returns a digest of the watched files' inodes, sizes and times. Unlike inotify, polling works for
- * files that are replaced, are missing for a while, or lie on any file system. */
-static uint64_t digest_file_stats(const struct hf_config *config)
-{
-	uint64_t digest = 1;
-
-	for (uint32_t i = 0; hf_config_watched_file(config, i); i++) {
-		struct stat s = { .st_ino = 0 };
-
-		stat(hf_config_watched_file(config, i), &s);
-		digest = (((digest * FNV_PRIME + s.st_ino) * FNV_PRIME + s.st_size) * FNV_PRIME +
-			  s.st_ctim.tv_sec) *
-				 FNV_PRIME +
-			 s.st_ctim.tv_nsec;
-	}
-	return digest;
-}
-
 /* Updates the list of all nodes' addresses, and returns whether it has changed. The list comes from
  * the gossiped key-value store. After a change that store is saved, so that the next lbnode has the
  * list at its start. */
@@ -334,12 +319,24 @@ static bool update_node_addresses(struct hf_reload *r)
 	return true;
 }
 
+static void find_drained_services(struct hf_reload *r)
+{
+	const struct hf_config *config = r->deps.lbnode->config;
+
+	for (uint32_t i = 0; i < hf_config_count_with_removed(config); i++)
+		r->has_drained[i] =
+			i >= config->service_count &&
+			!hf_pools_is_service_draining(hf_forwarding_pools(r->deps.forwarding),
+						      &config->services[i]);
+}
+
 /* Has a worker thread load the watched files into `next`. If `next` is NULL, it loads them into a
  * fresh copy of the active configuration. */
 static void start_loading_files(struct hf_reload *r, const struct hf_config *next)
 {
 	r->next = next;
 	r->is_loading_files = true;
+	find_drained_services(r);
 	free(r->tables_in_use);
 	r->tables_in_use = hf_pools_list_tables(hf_forwarding_pools(r->deps.forwarding));
 	r->tables_digest = hf_pools_tables_digest(hf_forwarding_pools(r->deps.forwarding));
@@ -347,7 +344,7 @@ static void start_loading_files(struct hf_reload *r, const struct hf_config *nex
 	 * to collect the nodes' addresses, so do it here. */
 	if (next && next->service_file_count && !r->deps.lbnode->config->service_file_count)
 		update_node_addresses(r);
-	r->file_stats_digest = digest_file_stats(next ? next : r->deps.lbnode->config);
+	r->file_stats_digest = hf_watched_files_digest(next ? next : r->deps.lbnode->config);
 	uv_queue_work(r->deps.lbnode->loop, &r->work, read_watched_files, on_watched_files_read);
 }
 
@@ -362,15 +359,21 @@ static void on_config_read(void *context, const struct hf_config *config,
 	finish_change(context, -EINVAL);
 }
 
+static bool have_files_changed(const struct hf_reload *r)
+{
+	const struct hf_config *config = r->deps.lbnode->config;
+
+	return hf_config_watched_file(config, 0) &&
+	       hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS &&
+	       (hf_watched_files_digest(config) != r->file_stats_digest ||
+		hf_watched_files_any_finished(config));
+}
+
 /* Starts the pending reload, or loads the watched files if they have changed. */
 static void start_due_change(void *context)
 {
 	struct hf_reload *r = context;
-	const struct hf_lbnode *lbnode = r->deps.lbnode;
-	const bool is_due = r->is_reload_pending ||
-			    (hf_config_watched_file(lbnode->config, 0) &&
-			     digest_file_stats(lbnode->config) != r->file_stats_digest &&
-			     hf_now().ms - r->files_loaded_at.ms >= MIN_CHANGE_GAP_MS);
+	const bool is_due = r->is_reload_pending || have_files_changed(r);
 
 	/* If the plan worker is busy, it calls this function again when it is free. */
 	if (!is_due || hf_plan_worker_defer_if_busy(r->deps.plan_worker, start_due_change, r))

@@ -68,6 +68,7 @@ struct hf_reload {
 	struct hf_held_tables *tables_in_use;
 	/* Digest of the installed tables at the time of that snapshot. */
 	uint64_t tables_digest;
+	bool has_drained[HF_CONFIG_SERVICES_MAX]; /* as in struct hf_watched_files */
 	bool is_loading_files; /* set from the start of `work` until its result is active */
 	struct hf_ms addresses_checked_at; /* when `node_addresses` was last updated */
 	bool is_reload_pending; /* a reload is requested, but waits for the plan worker */

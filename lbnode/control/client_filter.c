@@ -85,8 +85,8 @@ static bool is_sent_to(const struct hf_filtered_backend *backend, const struct h
 bool hf_client_filter_matches(const struct hf_client_filter *filter, const struct hf_sample *sample,
 			      const struct hf_sampled_packet *packet)
 {
-	if (!filter->is_for_any_service &&
-	    !(packet->service && filter->has_service[packet->service->id]))
+	if (!filter->is_for_any_service && !(packet->service && !packet->service->is_draining &&
+					     filter->has_service[packet->service->id]))
 		return false;
 	for (uint32_t i = 0; i < filter->backend_count; i++)
 		if (is_sent_to(&filter->backends[i], sample, packet))

@@ -259,16 +259,19 @@ static void explain_filter(struct explain_job *job, const struct hf_service *ser
 {
 	const struct hf_config *config = job->deps->lbnode->config;
 	struct hf_address client = { .family = packet->family };
+	const struct hf_service_table *table =
+		hf_pools_services(hf_forwarding_pools(job->deps->forwarding));
 
-	if (service->id >= HF_MAX_SERVICES || !job->deps->dataplane->has_filter[service->id])
-		return;
 	memcpy(client.word, packet->source, sizeof(client.word));
-	for (uint32_t i = 0; i < config->service_count; i++) {
-		const struct hf_service *other = hf_pools_service_of(
-			hf_forwarding_pools(job->deps->forwarding), &config->services[i]);
+	for (uint32_t i = 0; i < hf_config_count_with_removed(config); i++) {
+		const struct hf_config_service *s = &config->services[i];
+		struct hf_service key = hf_service_key(s);
+		const struct hf_service *other;
 
-		if (other && other->id == service->id)
-			explain_client_rules(job, &config->services[i], &client);
+		key.is_draining = i >= config->service_count;
+		other = hf_service_find_key(table, &key);
+		if (other && other->id == service->id && hf_config_service_has_lists(s))
+			explain_client_rules(job, s, &client);
 	}
 }
 

@@ -46,6 +46,9 @@
 #include "lib/version.h"
 #include "proto/control.pb-c.h"
 
+/* A file of clients is reported if its writer takes longer than this. */
+#define SLOW_WRITER_MS 60000
+
 #define SETUP_PROBLEMS_MAX 24
 #define RECENT_MS	   5000 /* time that a change needs to reach all nodes */
 #define MISSING_PEERS_MAX  64
@@ -385,6 +388,18 @@ static void fill_feed_problems(const char *service_file, Holdfast__NodeFacts *to
 			"kubectl get events -A --field-selector source=holdfast-feed,type=Warning");
 }
 
+static void fill_unfinished_file(const struct hf_client_list *list, Holdfast__NodeFacts *to)
+{
+	const struct hf_ms since = list->progress.unfinished_since;
+
+	if (since.ms && hf_now().ms - since.ms > SLOW_WRITER_MS)
+		add_setup_problem(to, HOLDFAST__PROBLEM__SERVICES_LEFT_OUT,
+				  HF_FORMAT("a program keeps %s open for writing, so entries that "
+					    "it has lost still count",
+					    list->file),
+				  HF_FORMAT("fuser -v %s", list->file));
+}
+
 static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
 	const struct hf_config *config = hf_planner_plan(deps->planner)->config;
@@ -401,6 +416,8 @@ static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast
 	fill_failed_uplinks(hf_forwarding_uplinks(deps->forwarding), to);
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)
 		fill_feed_problems(deps->lbnode->config->service_files[i], to);
+	for (uint32_t i = 0; i < config->client_file_count; i++)
+		fill_unfinished_file(&config->client_files[i], to);
 	for (uint32_t i = 0; i < deps->interfaces->count; i++) {
 		if (!deps->reconcile->has_strict_rp_filter[i])
 			continue;

@@ -37,6 +37,14 @@ static void fill_client_activity(const struct hf_arrival_history *arrival,
 	to->silent_ms = arrival->unanswered ? hf_now().ms - arrival->unanswered_since.ms : 0;
 }
 
+static void fill_lockout(const struct hf_flows *flows, uint16_t id, Holdfast__ServiceState *to)
+{
+	const struct hf_lockout *lockout = &flows->lockouts[id];
+
+	to->lockout_ms = hf_lockout_duration(lockout, &flows->arrivals[id], hf_now()).ms;
+	to->sudden_lockout = to->lockout_ms && hf_lockout_was_sudden(lockout, &flows->arrivals[id]);
+}
+
 /* Fills in the results of the service's VIP probes, if it is probed. */
 static void fill_vip_probes(struct hf_vip_probes *probes, const struct hf_config_service *service,
 			    Holdfast__ServiceState *to)
@@ -73,6 +81,7 @@ static void fill_service_traffic(const struct hf_service_answers_deps *deps,
 	if (entry) {
 		sum = hf_dataplane_service_traffic(deps->dataplane, entry->id);
 		fill_client_activity(&deps->flows->arrivals[entry->id], to);
+		fill_lockout(deps->flows, entry->id, to);
 		to->backend_probe =
 			(char *)hf_service_probes_result_name(deps->service_probes, entry->id);
 	}

@@ -363,6 +363,14 @@ struct hf_conn_counters hf_dataplane_service_connections(const struct hf_datapla
 	return sum;
 }
 
+uint64_t hf_dataplane_service_denials(const struct hf_dataplane *dp, uint16_t id)
+{
+	uint64_t sum = 0;
+
+	hf_percpu_sum(bpf_map__fd(dp->bpf->maps.service_denials), id, &sum, 1);
+	return sum;
+}
+
 /* Copies at most `max` entries of the per-CPU flow caches (the map `recent`), taking one from each
  * CPU in rotation. An entry without a family is empty. */
 uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dp, struct hf_cached_flow *flows,

@@ -114,6 +114,8 @@ struct hf_traffic hf_dataplane_service_traffic(const struct hf_dataplane *datapl
 /* Returns a backend's counters of TCP connections, summed over all CPUs. */
 struct hf_conn_counters hf_dataplane_backend_connections(const struct hf_dataplane *dataplane,
 							 uint16_t id);
+/* Returns how many packets have been denied under this service id. */
+uint64_t hf_dataplane_service_denials(const struct hf_dataplane *dataplane, uint16_t id);
 /* Returns a service's counters of TCP connections, summed over all CPUs. */
 struct hf_conn_counters hf_dataplane_service_connections(const struct hf_dataplane *dataplane,
 							 uint16_t id);

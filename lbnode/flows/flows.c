@@ -130,8 +130,8 @@ static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query
 	const struct hf_pools *pools = f->pools;
 	const bool may_be_on_peer = may_be_on_other_node(f, q);
 
-	/* HF_MAX_SERVICES stands for a draining service, which accepts no new flow. */
-	if (q->service == HF_MAX_SERVICES)
+	/* A draining service accepts no new flow. */
+	if (q->service >= HF_MAX_SERVICES)
 		return HF_NO_BACKEND;
 	/* A node that runs only syncd has exported no records, and may not send unknown datagrams
 	 * back. So don't guess; the flow's next datagram causes another query. */
@@ -430,6 +430,8 @@ static bool read_service_counters(struct hf_flows *f, uint16_t id)
 	traffic = hf_dataplane_service_traffic(f->dataplane, id);
 	connections = hf_dataplane_service_connections(f->dataplane, id);
 	hf_arrivals_update(&f->arrivals[id], &traffic, &connections, hf_now());
+	hf_lockout_update(&f->lockouts[id], hf_dataplane_service_denials(f->dataplane, id),
+			  hf_pools_lists_hash(f->pools, id), hf_now());
 	return true;
 }
 

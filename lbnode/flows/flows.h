@@ -22,6 +22,7 @@
 
 #include "lbnode/flows/core/answer_rates.h"
 #include "lbnode/flows/core/arrivals.h"
+#include "lbnode/flows/core/lockout.h"
 #include "lbnode/flows/core/flood.h"
 #include "lbnode/flows/core/fragment_queue.h"
 #include "lbnode/flows/core/query_retries.h"
@@ -48,6 +49,7 @@ struct hf_flows {
 	/* How many of each backend's connections get an answer. */
 	struct hf_answer_rates answer_rates;
 	struct hf_arrival_history arrivals[HF_MAX_SERVICES]; /* recent traffic, by service id */
+	struct hf_lockout lockouts[HF_MAX_SERVICES];
 	struct hf_flood flood;
 
 	/* The remaining fields are private to flows.c. */

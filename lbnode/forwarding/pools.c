@@ -399,6 +399,16 @@ const struct hf_service_table *hf_pools_services(const struct hf_pools *p)
 	return p->services;
 }
 
+bool hf_pools_is_service_draining(const struct hf_pools *p, const struct hf_config_service *removed)
+{
+	return p->services && hf_service_is_draining(p->services, removed);
+}
+
+uint64_t hf_pools_lists_hash(const struct hf_pools *p, uint32_t id)
+{
+	return p->service_ids.id[id].lists_hash;
+}
+
 bool hf_pools_has_service_id(const struct hf_pools *p, uint32_t id)
 {
 	return p->service_ids.id[id].used;

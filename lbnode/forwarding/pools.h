@@ -102,6 +102,10 @@ const char *hf_pools_name_of(const struct hf_pools *pools, uint16_t pool);
 const struct hf_service_table *hf_pools_services(const struct hf_pools *pools);
 /* Returns whether a service has this id. */
 bool hf_pools_has_service_id(const struct hf_pools *pools, uint32_t id);
+bool hf_pools_is_service_draining(const struct hf_pools *pools,
+				  const struct hf_config_service *removed);
+/* Returns a hash of the lists of clients of the service with this id. */
+uint64_t hf_pools_lists_hash(const struct hf_pools *pools, uint32_t id);
 /* Returns the removed services that drain. They are in the service table, too. */
 const struct hf_service_drains *hf_pools_service_drains(const struct hf_pools *pools);
 /* Ends the drain of the services with exactly these VIPs. The next plan drops them. */

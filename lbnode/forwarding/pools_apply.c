@@ -186,6 +186,7 @@ static int stage_services(struct hf_pools *p, const struct hf_config *config,
 		hf_error("can't build the service table: %s", strerror(-err));
 		return err;
 	}
+	hf_service_drains_keep_lists(table, config, ids);
 	staged->closed_vips_digest =
 		hf_closed_vips_mark(table, p->services ?: p->adopted_services, config, &p->host);
 	staged->services_fd = create_service_map(p, table);

@@ -9,7 +9,6 @@
  */
 #include "lbnode/persist/saved_config.h"
 
-#include <errno.h>
 #include <limits.h>
 #include <sodium.h>
 #include <stdio.h>
@@ -46,47 +45,15 @@ void hf_saved_config_update_files(const char *instance, const struct hf_config *
 				      config->learned.texts[i], config->learned.lengths[i]);
 }
 
-/* Merges the last valid text of watched file number `file` into `config`. The text comes from the
- * `current` configuration, which may be NULL, or else from the saved copy. */
-static int load_last_good(const char *instance, const struct hf_config *config, uint32_t file,
-			  const struct hf_config *current)
+char *hf_saved_config_file_text(const char *instance, const char *path, size_t *length)
 {
-	const char *path = hf_config_watched_file(config, file);
-	char name[NAME_MAX], *text;
-	size_t length;
-	int err;
+	char name[NAME_MAX], *text = hf_state_load(instance, name_of_copy(path, name), length);
 
-	for (uint32_t i = 0; current && hf_config_watched_file(current, i); i++)
-		if (current->learned.texts[i] &&
-		    strcmp(hf_config_watched_file(current, i), path) == 0)
-			return hf_config_merge_file(config, file, current->learned.texts[i],
-						    current->learned.lengths[i]);
-	text = hf_state_load(instance, name_of_copy(path, name), &length);
-	err = text ? hf_config_merge_file(config, file, text, length) : -ENOENT;
-	free(text);
-	return err;
-}
-
-/* Merges a watched file into `config`, or else its last valid text. Only -ENOMEM is an error. */
-int hf_load_watched_file(const char *instance, const struct hf_config *config, uint32_t file,
-			 const struct hf_config *current)
-{
-	/* Without a text, this reads the file itself. */
-	int err = hf_config_merge_file(config, file, NULL, 0);
-
-	if (err && err != -ENOMEM)
-		err = load_last_good(instance, config, file, current);
-	return err == -ENOMEM ? err : 0;
-}
-
-int hf_load_watched_files(const char *instance, const struct hf_config *config,
-			  const struct hf_config *current)
-{
-	int err = 0;
-
-	for (uint32_t i = 0; hf_config_watched_file(config, i) && !err; i++)
-		err = hf_load_watched_file(instance, config, i, current);
-	return err;
+	if (text)
+		return text;
+	/* An empty list is a list, too. */
+	*length = 0;
+	return hf_state_is_on_disk(instance, name) ? strdup("") : NULL;
 }
 
 /* Saves the active text. The old one becomes the previous text, unless it `was_unconfirmed`, which
@@ -132,8 +99,15 @@ static const struct hf_config *load_copy(const char *instance, const char *suffi
 	snprintf(path, sizeof(path), HF_STATE_DIRECTORY "/%s.%s", instance, suffix);
 	if (hf_config_load(path, &config, &error) < 0)
 		return NULL;
-	for (uint32_t i = 0; hf_config_watched_file(config, i); i++)
-		load_last_good(instance, config, i, NULL);
+	for (uint32_t i = 0; hf_config_watched_file(config, i); i++) {
+		size_t length;
+		char *text = hf_saved_config_file_text(instance, hf_config_watched_file(config, i),
+						       &length);
+
+		if (text)
+			hf_config_merge_file(config, i, text, length);
+		free(text);
+	}
 	return config;
 }
 

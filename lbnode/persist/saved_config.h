@@ -26,14 +26,8 @@ void hf_saved_config_update(const char *instance, const struct hf_config *config
 /* Saves only the contents of the configuration's watched files. */
 void hf_saved_config_update_files(const char *instance, const struct hf_config *config);
 
-/* Merges the watched files into `config`, which is not in use yet. For a file that is missing or
- * invalid, its last valid text is used: the one in `current`, which may be NULL, or else the saved
- * copy. Safe to call in any thread. Returns 0 or -ENOMEM. */
-int hf_load_watched_files(const char *instance, const struct hf_config *config,
-			  const struct hf_config *current);
-/* Like hf_load_watched_files(), for the file with this index only. */
-int hf_load_watched_file(const char *instance, const struct hf_config *config, uint32_t file,
-			 const struct hf_config *current);
+/* Returns the saved text of the watched file at `path`, which the caller frees, or NULL. */
+char *hf_saved_config_file_text(const char *instance, const char *path, size_t *length);
 
 /* Whether an lbnode of this instance has run here before. */
 bool hf_saved_config_exists(const char *instance);

@@ -9,8 +9,6 @@
 #include "lib/base/mix.h"
 #include "lib/config/internal.h"
 
-#define BYTE_ORDER_MARK "\xef\xbb\xbf"
-
 /* Orders entries by family, address and length, so a prefix comes before those that it contains. */
 static int compare_client_entries(const void *left, const void *right)
 {
@@ -24,8 +22,7 @@ static int compare_client_entries(const void *left, const void *right)
 				   ?: (int)(l->line - r->line));
 }
 
-/* Sorts the entries, and removes those that another one contains. */
-static void normalize_client_list(struct hf_client_list *list)
+void hf_client_list_normalize(struct hf_client_list *list)
 {
 	const uint32_t count = list->count;
 
@@ -67,28 +64,39 @@ static int read_inline_list(const struct hf_yaml_node *w, struct hf_config *conf
 					       text->text);
 	}
 	config->inline_client_count += w->count;
-	normalize_client_list(list);
+	hf_client_list_normalize(list);
 	rule->list[0] = list;
 	return 0;
 }
 
-/* Services that name the same file share its list. */
-static int register_client_file(const struct hf_yaml_node *w, struct hf_config *config,
-				struct hf_client_rule *rule, bool allows)
+/* Returns the list of this file, which all services that name the file share, or NULL if there are
+ * too many files. */
+static struct hf_client_list *find_or_add_file(struct hf_config *config, const char *path)
 {
 	uint32_t i = 0;
 
-	if (rule->file[0] != '/')
-		return hf_config_fault(w, "", "\"%.80s\" is not a full path", rule->file);
-	while (i < config->client_file_count &&
-	       strcmp(config->client_files[i].file, rule->file) != 0)
+	while (i < config->client_file_count && strcmp(config->client_files[i].file, path) != 0)
 		i++;
 	if (i == HF_CLIENT_FILES_MAX)
-		return hf_config_fault(w, "", "more than %d files of clients; merge some", i);
+		return NULL;
 	config->client_file_count = MAX(config->client_file_count, i + 1);
-	config->client_files[i].file = rule->file;
-	config->client_files[i].allows |= allows;
-	rule->list[1] = &config->client_files[i];
+	config->client_files[i].file = path;
+	return &config->client_files[i];
+}
+
+static int register_client_file(const struct hf_yaml_node *w, struct hf_config *config,
+				struct hf_client_rule *rule, bool allows)
+{
+	struct hf_client_list *list;
+
+	if (rule->file[0] != '/')
+		return hf_config_fault(w, "", "\"%.80s\" is not a full path", rule->file);
+	list = find_or_add_file(config, rule->file);
+	if (!list)
+		return hf_config_fault(w, "", "more than %d files of clients; merge some",
+				       HF_CLIENT_FILES_MAX);
+	list->allows |= allows;
+	rule->list[1] = list;
 	return 0;
 }
 
@@ -120,75 +128,75 @@ int hf_config_validate_clients(const struct hf_yaml_node *w, struct hf_config *c
 			       s->vips.address.family);
 }
 
-/* Copies a line without its comment and the blanks around it. An overlong line is truncated, and
- * then fails to parse as a prefix. */
-static void copy_trimmed(char out[2 * HF_ADDRESS_TEXT], const char *line, const char *end)
+static const struct hf_client_list *copy_list(struct hf_config *config,
+					      const struct hf_client_list *from)
 {
-	const char *stop;
+	const size_t size = from->count * sizeof(*from->entry);
+	struct hf_client_list *list = hf_config_allocate(config, sizeof(*list) + size);
 
-	while (line < end && (*line == ' ' || *line == '\t'))
-		line++;
-	for (stop = line; stop < end && *stop != '#' && *stop != ';';)
-		stop++;
-	while (stop > line && (stop[-1] == ' ' || stop[-1] == '\t'))
-		stop--;
-	for (const char *last = out + 2 * HF_ADDRESS_TEXT - 1; line < stop && out < last; line++)
-		*out++ = *line ?: '?';
-	*out = '\0';
+	if (!list)
+		return NULL;
+	*list = *from;
+	list->file = NULL;
+	list->entry = memcpy(list + 1, from->entry, size);
+	config->inline_client_count += list->count;
+	return list;
 }
 
-static int refuse_client_file(const struct hf_config_text *text, uint32_t line, const char *reason,
-			      const char *word)
+/* Returns the list in `config` that continues a list of another configuration, or NULL if out of
+ * memory. A file is still followed, unless there are too many. */
+static const struct hf_client_list *inherit_list(struct hf_config *config,
+						 const struct hf_client_list *from)
 {
-	snprintf(text->error->text, sizeof(text->error->text), "%.250s:%u: %s%s", text->path, line,
-		 reason, word);
-	return -EINVAL;
+	const uint32_t count = config->client_file_count;
+	char *path = from->file ? hf_config_allocate(config, strlen(from->file) + 1) : NULL;
+	struct hf_client_list *list;
+
+	list = path ? find_or_add_file(config, memcpy(path, from->file, strlen(from->file))) : NULL;
+	if (!list)
+		return copy_list(config, from);
+	list->allows |= from->allows;
+	list->is_for_removed |= config->client_file_count > count;
+	return list;
 }
 
-/* Parses a prefix from each line into `list`. Lines end with LF, CR LF or CR. `list` must have
- * space for all prefixes of the text, or for HF_CLIENT_LIST_MAX. */
-static int read_client_lines(const struct hf_config_text *text, struct hf_client_list *list)
+static int inherit_rule(struct hf_config *config, struct hf_client_rule *rule)
 {
-	const char *at = text->bytes, *const end = at + text->length;
-	char word[2 * HF_ADDRESS_TEXT];
+	const struct hf_client_rule from = *rule;
 
-	if (text->length >= 3 && memcmp(at, BYTE_ORDER_MARK, 3) == 0)
-		at += 3;
-	for (uint32_t line = 1; at < end; line++) {
-		const char *stop = at;
-		struct hf_prefix prefix;
+	*rule = (struct hf_client_rule){ .file = NULL };
+	for (int i = 0; i < 2; i++)
+		if (from.list[i] && !(rule->list[i] = inherit_list(config, from.list[i])))
+			return -ENOMEM;
+	return 0;
+}
 
-		while (stop < end && *stop != '\n' && *stop != '\r')
-			stop++;
-		copy_trimmed(word, at, stop);
-		at = stop + (end - stop > 1 && stop[0] == '\r' && stop[1] == '\n' ? 2 : stop < end);
-		if (!word[0])
+static bool lacks_service(const struct hf_config *config, const struct hf_config_service *s)
+{
+	for (uint32_t i = 0; i < hf_config_count_with_removed(config); i++)
+		if (hf_config_is_same_service(&config->services[i], s))
+			return false;
+	return true;
+}
+
+int hf_config_inherit_lists(const struct hf_config *config, const struct hf_config *old_config,
+			    const bool *has_drained)
+{
+	struct hf_config *c = (struct hf_config *)config;
+	const uint32_t count = hf_config_count_with_removed(old_config);
+	int err = hf_config_grow(c, count, 0);
+
+	for (uint32_t i = 0; i < count && !err; i++) {
+		struct hf_config_service s = old_config->services[i];
+
+		if (!hf_config_service_has_lists(&s) || (has_drained && has_drained[i]) ||
+		    hf_config_count_with_removed(c) == HF_CONFIG_SERVICES_MAX ||
+		    !lacks_service(c, &s))
 			continue;
-		if (hf_prefix_parse(word, &prefix) < 0)
-			return refuse_client_file(text, line, "not an address or a prefix: ", word);
-		if (list->count == HF_CLIENT_LIST_MAX)
-			return refuse_client_file(text, line, "more than 100,000 prefixes", "");
-		list->entry[list->count++] = (struct hf_client_entry){ prefix, line };
+		err = inherit_rule(c, &s.allow) ?: inherit_rule(c, &s.deny);
+		c->services[c->service_count + c->learned.removed_count++] = s;
 	}
-	return 0;
-}
-
-int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *list,
-			       const struct hf_config_text *text)
-{
-	const size_t capacity = MIN(text->length / 2 + 1, HF_CLIENT_LIST_MAX);
-	struct hf_client_list read = { list->file, .allows = list->allows };
-	int err;
-
-	read.entry = hf_config_allocate(config, capacity * sizeof(*read.entry));
-	err = read.entry ? read_client_lines(text, &read) : -ENOMEM;
-	if (!err && read.allows && !read.count)
-		err = refuse_client_file(text, 1, "no prefixes, so it would allow no client", "");
-	if (err)
-		return err;
-	normalize_client_list(&read);
-	*list = read;
-	return 0;
+	return err;
 }
 
 const struct hf_client_entry *hf_client_rule_find(const struct hf_client_rule *rule,

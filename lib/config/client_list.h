@@ -3,6 +3,7 @@
 #ifndef HF_CONFIG_CLIENT_LIST_H
 #define HF_CONFIG_CLIENT_LIST_H
 
+#include "lib/base/time.h"
 #include "lib/net/address.h"
 
 #define HF_CLIENT_LIST_MAX   100000 /* maximum number of prefixes in a list */
@@ -14,14 +15,23 @@ struct hf_client_entry {
 	uint32_t line;
 };
 
+/* Whether a file's writer had finished when the file was read (lbnode/config/file_progress.h). */
+struct hf_file_progress {
+	uint64_t inode;		       /* 0: not known */
+	struct hf_ms unfinished_since; /* 0: the file was finished */
+};
+
 /* Entries are sorted, IPv4 first, and none contains another. */
 struct hf_client_list {
 	const char *file; /* NULL: the list is inline, in the service itself */
 	struct hf_client_entry *entry;
 	uint32_t count, ipv4_count;
 	bool is_loaded; /* false: the list's file has not been read, and it has no entries */
-	bool allows;	/* a service uses it to allow clients, so it must not be empty */
-	uint64_t hash;	/* hash of the list's prefixes */
+	bool allows; /* a service uses it to allow clients, so a wrong line must not keep one in */
+	/* Only removed services use the file, so its faults are not reported. */
+	bool is_for_removed;
+	struct hf_file_progress progress;
+	uint64_t hash; /* hash of the list's prefixes */
 };
 
 /* A service's keys `allow` and `allow_file`, or `deny` and `deny_file`. */

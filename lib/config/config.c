@@ -166,12 +166,13 @@ void *hf_config_allocate(struct hf_config *config, size_t size)
 int hf_config_grow(struct hf_config *c, uint32_t services, uint32_t pools)
 {
 	struct loaded_config *loaded = (struct loaded_config *)c;
-	void *s = allocate_block(loaded, (c->service_count + services) * sizeof(*c->services));
+	const uint32_t count = hf_config_count_with_removed(c);
+	void *s = allocate_block(loaded, (count + services) * sizeof(*c->services));
 	void *p = allocate_block(loaded, (c->pool_count + pools) * sizeof(*c->pools));
 
 	if (!s || !p)
 		return -ENOMEM;
-	c->services = memcpy(s, c->services, c->service_count * sizeof(*c->services));
+	c->services = memcpy(s, c->services, count * sizeof(*c->services));
 	c->pools = memcpy(p, c->pools, c->pool_count * sizeof(*c->pools));
 	return 0;
 }

@@ -405,6 +405,9 @@ struct hf_config_learned {
 	/* How many services and pools come from service files. They are the last ones in
 	 * hf_config.services and hf_config.pools. */
 	uint32_t service_count, pool_count;
+	/* Number of removed services whose lists of clients still apply to their connections. They
+	 * follow the others in hf_config.services, beyond its `service_count`, and have no pool. */
+	uint32_t removed_count;
 	/* Contents of each watched file; NULL: not known. */
 	char *texts[HF_CONFIG_WATCHED_FILES_MAX];
 	size_t lengths[HF_CONFIG_WATCHED_FILES_MAX];
@@ -478,6 +481,34 @@ const char *hf_config_watched_file(const struct hf_config *config, uint32_t file
  */
 int hf_config_merge_file(const struct hf_config *config, uint32_t file, const char *bytes,
 			 size_t length);
+
+/* The last good text of a watched file; `bytes` is NULL if there has been none. */
+struct hf_former_text {
+	const char *bytes;
+	size_t length;
+};
+
+/* Like hf_config_merge_file(), for a file of clients that may have been in force. Then wrong lines
+ * are only left out, and an unfinished file removes no entry. */
+int hf_config_update_client_file(const struct hf_config *config, uint32_t file,
+				 const struct hf_former_text *former,
+				 struct hf_file_progress progress);
+
+/* Gives `config` the lists of the services that only `old_config` has. has_drained[i] excepts the
+ * i-th of those, and may be NULL. Call it after the service files are merged, and before the files
+ * of clients. Returns 0 or -ENOMEM. */
+int hf_config_inherit_lists(const struct hf_config *config, const struct hf_config *old_config,
+			    const bool *has_drained);
+
+static inline uint32_t hf_config_count_with_removed(const struct hf_config *config)
+{
+	return config->service_count + config->learned.removed_count;
+}
+
+static inline bool hf_config_service_has_lists(const struct hf_config_service *s)
+{
+	return hf_client_rule_is_set(&s->allow) || hf_client_rule_is_set(&s->deny);
+}
 
 /* Returns why a file of allowed or denied clients could not be loaded, or NULL if all were. After
  * an error the configuration must not be put in force: its service would admit all clients, or

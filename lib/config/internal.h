@@ -76,12 +76,19 @@ int hf_config_validate_services(const struct hf_yaml_node *root, struct hf_confi
 int hf_config_validate_service(const struct hf_yaml_node *w, struct hf_config *config,
 			       uint32_t first_pool, struct hf_config_service *service);
 
-/* client_list.c: the first function validates a service's lists of clients. The second parses the
- * text of a file of clients, and may also return -ENOMEM. */
+/* Validates a service's lists of clients. */
 int hf_config_validate_clients(const struct hf_yaml_node *w, struct hf_config *config,
 			       struct hf_config_service *service);
+/* Sorts the entries, and removes those that another one contains. */
+void hf_client_list_normalize(struct hf_client_list *list);
+/* Parses the file into `list`, and leaves in `text` the one to remember as its last good text.
+ * text->error is also set if it returns 0, but has left out a line. */
 int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *list,
-			       const struct hf_config_text *text);
+			       struct hf_config_text *text, const struct hf_former_text *former);
+int hf_config_load_service_file(struct hf_config *config, uint32_t file,
+				const struct hf_config_text *text);
+/* Adds the error to the faults of the watched files. */
+void hf_config_record_fault(struct hf_config *config, struct hf_config_error *error);
 
 /* validate_health.c: validate a pool's health check, and where its other members come from.
  * Services must be validated first. */

@@ -7,7 +7,6 @@
 #include <string.h>
 #include <sys/param.h>
 
-#include "lib/base/text.h"
 #include "lib/config/budget.h"
 #include "lib/config/internal.h"
 #include "lib/config/sorting.h"
@@ -23,16 +22,6 @@ struct file_merge {
 	/* Each pool's node in the parse tree. */
 	const struct hf_yaml_node *pool_nodes[HF_CONFIG_POOLS_MAX];
 };
-
-static void record_fault(struct hf_config *config, struct hf_config_error *error)
-{
-	struct hf_config_learned *learned = &config->learned;
-
-	hf_text_sanitize(error->text);
-	if (learned->fault_count < HF_CONFIG_FAULTS_MAX)
-		learned->faults[learned->fault_count] = *error;
-	learned->fault_count++;
-}
 
 /* Reads one pool or service of a service file. The file's author may have fewer rights than lbnode,
  * so keys that name programs or files are forbidden. So is vip_nodes: only holdfast.yaml decides
@@ -264,14 +253,14 @@ static int merge_entries(struct hf_config *c, uint32_t file, const struct hf_yam
 		l.vip_count += is_new_vip(c, i, &c->services[i].vips);
 	for (uint32_t i = 0; i < pools->count && err != -ENOMEM; i++)
 		if ((err = merge_pool(&l, pools->entries[i])) == -EINVAL)
-			record_fault(c, error);
+			hf_config_record_fault(c, error);
 	for (uint32_t i = 0; i < services->count; i++)
 		if (merge_service(&l, services->entries[i]) < 0)
-			record_fault(c, error);
+			hf_config_record_fault(c, error);
 	/* A check may get its port from a service, so checks come last. */
 	for (uint32_t i = c->pool_count; i-- > l.first_pool;)
 		if (set_up_health_check(l.pool_nodes[i], c, i) < 0) {
-			record_fault(c, error);
+			hf_config_record_fault(c, error);
 			drop_pool(c, i);
 		}
 	while (l.backends)
@@ -329,45 +318,8 @@ static int reserve_seeds(const struct hf_config *c)
 	return err;
 }
 
-const char *hf_config_watched_file(const struct hf_config *c, uint32_t file)
+int hf_config_load_service_file(struct hf_config *config, uint32_t file,
+				const struct hf_config_text *text)
 {
-	if (file < c->service_file_count)
-		return c->service_files[file];
-	file -= c->service_file_count;
-	return file < c->client_file_count ? c->client_files[file].file : NULL;
-}
-
-const char *hf_config_client_file_error(const struct hf_config *c)
-{
-	for (uint32_t i = 0; i < c->client_file_count; i++)
-		if (!c->client_files[i].is_loaded)
-			return c->learned.client_fault.text;
-	return NULL;
-}
-
-int hf_config_merge_file(const struct hf_config *config, uint32_t file, const char *bytes,
-			 size_t length)
-{
-	struct hf_config *c = (struct hf_config *)config;
-	struct hf_config_error error = { "" };
-	const bool has_clients = file >= c->service_file_count;
-	struct hf_config_text text = { hf_config_watched_file(c, file), NULL, length, &error,
-				       true };
-	int err = bytes ? hf_config_copy_text(&text, bytes) : hf_config_read_file(&text);
-
-	if (!err && has_clients)
-		err = hf_config_load_client_file(c, &c->client_files[file - c->service_file_count],
-						 &text);
-	else if (!err)
-		err = reserve_seeds(c) ?: merge_text(c, file + 1, &text);
-	if (err) {
-		record_fault(c, &error);
-		if (has_clients)
-			c->learned.client_fault = error;
-		free(text.bytes);
-		return err;
-	}
-	c->learned.texts[file] = text.bytes;
-	c->learned.lengths[file] = text.length;
-	return 0;
+	return reserve_seeds(config) ?: merge_text(config, file + 1, text);
 }

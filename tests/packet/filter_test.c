@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "lib/base/format.h"
+#include "lib/bpf/percpu.h"
 #include "lib/packet/base.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
@@ -189,12 +190,34 @@ static void a_search_finds_all_of_a_full_file(void **state)
 	expect_client("2001:db8::1", true);
 }
 
+static void lists_hold_for_a_removed_service(void **state)
+{
+	uint64_t denials = 0;
+
+	(void)state;
+	apply("mptcp: false");
+	expect_client("10.0.0.1", true);
+	expect_client("10.0.0.2", true);
+	apply("deny: [10.0.0.1]");
+	expect_segment("10.0.0.1", HF_TCP_ACK, false);
+	hf_percpu_sum(bpf_map__fd(h.bpf->maps.service_denials), 1, &denials, 1);
+	assert_int_equal(denials, 1);
+	harness_apply_and_drain(
+		&h, "cluster: {insecure: true}\n"
+		    "node: {name: test, addresses: [198.51.100.16/28]}\n"
+		    "services: [{address: " VIP4 ", port: 81, protocol: tcp, pool: p}]\n"
+		    "pools: [{name: p, backends: [{name: be1, address: 192.0.2.1}]}]\n");
+	expect_segment("10.0.0.1", HF_TCP_ACK, false);
+	expect_segment("10.0.0.2", HF_TCP_ACK, true);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(prefixes_end_where_they_should, end),
 		cmocka_unit_test_teardown(deny_wins, end),
 		cmocka_unit_test_teardown(a_change_holds_for_known_flows, end),
+		cmocka_unit_test_teardown(lists_hold_for_a_removed_service, end),
 		cmocka_unit_test_teardown(datagrams_and_their_fragments, end),
 		cmocka_unit_test_teardown(errors_go_by_the_flow_that_they_quote, end),
 		cmocka_unit_test_teardown(a_search_finds_all_of_a_full_file, end),

@@ -232,6 +232,19 @@ static void syns_at_an_unused_vip_are_no_outage(void **state)
 	must_tell_nothing();
 }
 
+static void a_lockout_counts_unless_another_node_serves(void **state)
+{
+	(void)state;
+	reset();
+	a.service.packets = b.service.packets = 1;
+	a.service.lockout_ms = a.service.quiet_ms = b.service.quiet_ms = 9000;
+	must_have(HOLDFAST__PROBLEM__CLIENTS_DENIED, HF_DOUBT);
+	a.service.sudden_lockout = true;
+	must_have(HOLDFAST__PROBLEM__CLIENTS_DENIED, HF_OUTAGE);
+	b.service.quiet_ms = 1000;
+	must_tell_nothing();
+}
+
 static void a_failed_probe_turns_a_doubt_into_an_outage(void **state)
 {
 	(void)state;
@@ -1093,6 +1106,7 @@ int main(void)
 		cmocka_unit_test(services_without_answers_are_told_together),
 		cmocka_unit_test(findings_are_told_with_their_remedy),
 		cmocka_unit_test(syns_at_an_unused_vip_are_no_outage),
+		cmocka_unit_test(a_lockout_counts_unless_another_node_serves),
 		cmocka_unit_test(a_failed_probe_turns_a_doubt_into_an_outage),
 		cmocka_unit_test(answers_through_any_node_count),
 		cmocka_unit_test(an_outage_lists_all_of_its_services),

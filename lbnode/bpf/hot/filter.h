@@ -15,8 +15,6 @@
 
 #include "lbnode/bpf/maps/maps.h"
 
-/* Whether the service has lists. A service that was removed and only drains has an id of
- * HF_MAX_SERVICES or more. It accepts no new clients anyway. */
 HF_INLINE bool hf_has_filter(const struct hf_service *service)
 {
 	__u64 id = service->id;
@@ -24,7 +22,7 @@ HF_INLINE bool hf_has_filter(const struct hf_service *service)
 	/* Without this barrier, the compiler compares a copy of `id`, and the verifier knows no
 	 * bound for the index. */
 	HF_OPAQUE(id);
-	return id < HF_MAX_SERVICES && has_filter[id];
+	return HF_LIKELY(id < HF_MAX_SERVICES) ? has_filter[id] : id >= HF_DRAINING_WITH_LISTS;
 }
 
 HF_INLINE const union hf_filter_cell *hf_filter_cell_at(void *table, __u32 index)
@@ -75,16 +73,8 @@ __attribute__((noinline)) int hf_ranges_contain(__u32 first, __u32 count, __u64 
 	       !hf_address_is_below(range->last, client);
 }
 
-/* Whether the service's lists reject the client's address. Not static, so that the verifier checks
- * it only once. */
-__attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 low)
+HF_INLINE bool hf_lists_deny(const union hf_filter_cell *lists, __u64 high, __u64 low)
 {
-	__u32 zero = 0;
-	const union hf_filter_cell *lists =
-		hf_filter_cell_at(bpf_map_lookup_elem(&filters, &zero), service);
-
-	if (!lists)
-		return false;
 	if (hf_ranges_contain(lists->deny[0].first, lists->deny[0].count, high, low) ||
 	    hf_ranges_contain(lists->deny[1].first, lists->deny[1].count, high, low))
 		return true;
@@ -92,6 +82,23 @@ __attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 
 	return (lists->allow[0].first || lists->allow[1].first) &&
 	       !hf_ranges_contain(lists->allow[0].first, lists->allow[0].count, high, low) &&
 	       !hf_ranges_contain(lists->allow[1].first, lists->allow[1].count, high, low);
+}
+
+/* Whether the service's lists reject the client's address, which is then counted. Not static, so
+ * that the verifier checks it only once. */
+__attribute__((noinline)) int hf_filter_denies(__u32 service, __u64 high, __u64 low)
+{
+	__u32 zero = 0;
+	const union hf_filter_cell *lists =
+		hf_filter_cell_at(bpf_map_lookup_elem(&filters, &zero), service % HF_MAX_SERVICES);
+	__u64 *count;
+
+	if (!lists || !hf_lists_deny(lists, high, low))
+		return false;
+	count = bpf_map_lookup_elem(&service_denials, &service);
+	if (count)
+		++*count;
+	return true;
 }
 
 /* Whether the service rejects the sender of `flow`, which is a packet from the client. */

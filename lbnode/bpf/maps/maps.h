@@ -343,6 +343,9 @@ HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_MAX_SERVICES) service_traffic SEC(".m
 
 HF_MAP(PERCPU_ARRAY, struct hf_conn_counters, HF_MAX_SERVICES) service_answers SEC(".maps");
 
+/* By service id: the packets that its lists of clients have denied. */
+HF_MAP(PERCPU_ARRAY, __u64, HF_MAX_SERVICES) service_denials SEC(".maps");
+
 /* Traffic and connection counters by backend id. lbnode enlarges the arrays for a large
  * configuration, and adds an entry to `more_counts` for each id beyond them. */
 HF_MAP(PERCPU_ARRAY, struct hf_traffic, HF_COUNTED_BACKENDS_MIN) backend_traffic SEC(".maps");

@@ -25,6 +25,9 @@
 #define HF_LAYOUT_OLDEST 2
 
 #define HF_MAX_SERVICES 4096
+/* A draining service has no counters. Its id is HF_MAX_SERVICES or, if it has lists of clients,
+ * this number plus its former id. */
+#define HF_DRAINING_WITH_LISTS (2 * HF_MAX_SERVICES)
 /* Twice the configuration's limit: old and new ones overlap in a reload. */
 #define HF_MAX_POOLS	     8192
 #define HF_MAX_BACKENDS	     65536 /* number of ids; id 0 is never a backend, which leaves 65,535 */

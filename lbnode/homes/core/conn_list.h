@@ -24,7 +24,7 @@ struct hf_listed_conn {
 /* Returns the service's bit number in 32-bit sets of services. Several services may share one. */
 static inline uint32_t hf_service_bit_number(const struct hf_service *service)
 {
-	return service->id % 32;
+	return service->is_draining ? 0 : service->id % 32;
 }
 
 /* An open-addressing hash table; all zero if empty. The cells are ordered by flow hash like the

@@ -23,11 +23,6 @@ struct filter_builder {
 	uint32_t file_offset[HF_CLIENT_FILES_MAX];
 };
 
-static bool has_client_lists(const struct hf_config_service *s)
-{
-	return hf_client_rule_is_set(&s->allow) || hf_client_rule_is_set(&s->deny);
-}
-
 static uint64_t mix_rule(uint64_t hash, const struct hf_client_rule *rule)
 {
 	/* A rule has two lists: one inline in the configuration, and one from a file. */
@@ -36,19 +31,25 @@ static uint64_t mix_rule(uint64_t hash, const struct hf_client_rule *rule)
 	return hash;
 }
 
+uint64_t hf_filters_hash_service(const struct hf_config_service *s)
+{
+	return mix_rule(mix_rule(s->vips.address.family, &s->allow), &s->deny);
+}
+
 /* Returns a hash that changes when the table does. It is 0 only if no service has a list. */
 uint64_t hf_filters_hash(const struct hf_config *config, const uint16_t *service_ids)
 {
 	uint64_t hash = 0;
 
-	for (uint32_t i = 0; i < config->service_count; i++) {
+	for (uint32_t i = 0; i < hf_config_count_with_removed(config); i++) {
 		const struct hf_config_service *s = &config->services[i];
 
-		if (!has_client_lists(s))
+		if (!hf_config_service_has_lists(s))
 			continue;
-		hash = hf_hash_mix64(hash + (service_ids[i] << 8 | s->vips.address.family));
 		/* The lowest bit keeps the hash from being 0. */
-		hash = mix_rule(mix_rule(hash, &s->allow), &s->deny) | 1;
+		hash = hf_hash_mix64(hf_hash_mix64(hash + service_ids[i]) +
+				     hf_filters_hash_service(s)) |
+		       1;
 	}
 	return hash;
 }
@@ -103,7 +104,7 @@ void hf_filters_build(union hf_filter_cell *cells, const struct hf_config *confi
 
 	for (uint32_t i = 0; i < config->client_file_count; i++)
 		b.file_offset[i] = add_client_list(&b, &config->client_files[i]);
-	for (uint32_t i = 0; i < config->service_count; i++) {
+	for (uint32_t i = 0; i < hf_config_count_with_removed(config); i++) {
 		const struct hf_config_service *s = &config->services[i];
 
 		/* List 0 is the inline one, and list 1 comes from a file. */
@@ -123,7 +124,7 @@ void hf_filters_set_flags(bool has_filter[HF_MAX_SERVICES], const struct hf_conf
 {
 	bool next[HF_MAX_SERVICES] = { false };
 
-	for (uint32_t i = 0; i < config->service_count; i++)
-		next[service_ids[i]] = has_client_lists(&config->services[i]);
+	for (uint32_t i = 0; i < hf_config_count_with_removed(config); i++)
+		next[service_ids[i]] = hf_config_service_has_lists(&config->services[i]);
 	memcpy(has_filter, next, sizeof(next));
 }

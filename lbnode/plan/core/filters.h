@@ -13,6 +13,8 @@
 /* Returns a hash that changes when the table does; 0 if no service has a list, so that no table is
  * needed. */
 uint64_t hf_filters_hash(const struct hf_config *config, const uint16_t *service_ids);
+/* Returns a hash of one service's lists. */
+uint64_t hf_filters_hash_service(const struct hf_config_service *service);
 
 /* Returns the length of the table. */
 uint32_t hf_filters_count_cells(const struct hf_config *config);

@@ -75,6 +75,41 @@ int hf_service_drains_update(struct hf_service_drains *drains,
 	return 0;
 }
 
+/* Returns the index of the removed service's draining cell for this protocol, or -1. */
+static int find_draining_cell(const struct hf_service_table *table,
+			      const struct hf_config_service *removed, uint8_t protocol)
+{
+	struct hf_service key = hf_service_key(removed);
+	const struct hf_service *cell;
+
+	key.protocol = protocol;
+	key.is_draining = 1;
+	cell = hf_service_find_key(table, &key);
+	return cell ? (int)(cell - table->cell) : -1;
+}
+
+bool hf_service_is_draining(const struct hf_service_table *table,
+			    const struct hf_config_service *removed)
+{
+	return find_draining_cell(table, removed, removed->protocol) >= 0;
+}
+
+void hf_service_drains_keep_lists(struct hf_service_table *table, const struct hf_config *config,
+				  const uint16_t *service_ids)
+{
+	for (uint32_t i = config->service_count; i < hf_config_count_with_removed(config); i++) {
+		const struct hf_config_service *s = &config->services[i];
+		const uint8_t protocols[] = { s->protocol, IPPROTO_TCP, IPPROTO_UDP };
+
+		for (int k = 0; k < (s->protocol == HF_PROTOCOL_ALL ? 3 : 1); k++) {
+			const int index = find_draining_cell(table, s, protocols[k]);
+
+			if (index >= 0)
+				table->cell[index].id = HF_DRAINING_WITH_LISTS + service_ids[i];
+		}
+	}
+}
+
 void hf_service_drains_end(struct hf_service_drains *drains, const struct hf_prefix *vips,
 			   struct hf_ms now)
 {

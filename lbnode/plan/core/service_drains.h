@@ -12,7 +12,7 @@
 
 #include "lbnode/bpf/maps/types.h"
 #include "lib/base/time.h"
-#include "lib/net/address.h"
+#include "lib/config/config.h"
 
 /* Zero-initialize it, and free it with hf_service_drains_free(). */
 struct hf_service_drains {
@@ -33,6 +33,9 @@ int hf_service_drains_update(struct hf_service_drains *drains,
 /* Adds a draining service, such as one that a previous lbnode had. Returns 0 or -ENOMEM. */
 int hf_service_drains_add(struct hf_service_drains *drains, const struct hf_service *service,
 			  struct hf_ms until);
+/* Gives the table's draining services the lists of clients that the configuration has inherited. */
+void hf_service_drains_keep_lists(struct hf_service_table *table, const struct hf_config *config,
+				  const uint16_t *service_ids);
 /* Ends the drain of the services with exactly these VIPs. The next update drops them. */
 void hf_service_drains_end(struct hf_service_drains *drains, const struct hf_prefix *vips,
 			   struct hf_ms now);
@@ -41,6 +44,8 @@ void hf_service_drains_free(struct hf_service_drains *drains);
 /* Returns whether one service of the table, which is not draining, matches all addresses and ports
  * of `service`. */
 bool hf_service_is_covered(const struct hf_service_table *table, const struct hf_service *service);
+bool hf_service_is_draining(const struct hf_service_table *table,
+			    const struct hf_config_service *removed);
 /* Returns whether a service with the same addresses, protocol and ports drains. */
 bool hf_service_drains_has(const struct hf_service_drains *drains,
 			   const struct hf_service *service);

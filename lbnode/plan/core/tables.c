@@ -19,6 +19,7 @@
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/plan/core/choices.h"
+#include "lbnode/plan/core/filters.h"
 #include "lib/packet/flow_hash.h"
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
@@ -212,17 +213,18 @@ static uint16_t find_id(const struct hf_service_ids *ids, const struct hf_config
 void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *config,
 			   uint16_t *assigned, bool *is_new)
 {
+	const uint32_t count = hf_config_count_with_removed(config);
 	bool is_used[HF_MAX_SERVICES] = { false };
 	uint16_t next = 0;
 
-	for (uint32_t i = 0; i < config->service_count; i++) {
+	for (uint32_t i = 0; i < count; i++) {
 		/* Ids mostly follow the order of the configuration. */
 		assigned[i] = find_id(ids, &config->services[i], i ? assigned[i - 1] + 1 : 0);
 		is_new[i] = assigned[i] == HF_MAX_SERVICES;
 		if (!is_new[i])
 			is_used[assigned[i]] = true;
 	}
-	for (uint32_t i = 0; i < config->service_count; i++) {
+	for (uint32_t i = 0; i < count; i++) {
 		if (!is_new[i])
 			continue;
 		while (is_used[next])
@@ -233,6 +235,8 @@ void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *c
 	}
 	for (uint32_t i = 0; i < HF_MAX_SERVICES; i++)
 		ids->id[i].used = is_used[i];
+	for (uint32_t i = 0; i < count; i++)
+		ids->id[assigned[i]].lists_hash = hf_filters_hash_service(&config->services[i]);
 }
 
 int hf_service_table_build(struct hf_service_table *table, const struct hf_config *config,

@@ -14,14 +14,15 @@
 struct hf_service_ids {
 	struct {
 		struct hf_config_service service; /* the service as it was when it got the id */
+		uint64_t lists_hash;		  /* of its present lists of clients */
 		bool used;
 	} id[HF_MAX_SERVICES];
 };
 
 /*
- * Assigns ids to the configuration's services: assigned[i] is that of the i-th. A service that has
- * an id keeps it, even if its position in the file changes. is_new[i] is set for those that had
- * none.
+ * Assigns ids to the configuration's services, removed ones included: assigned[i] is that of the
+ * i-th. A service that has an id keeps it, even if its position in the file changes. is_new[i] is
+ * set for those that had none.
  */
 void hf_service_ids_assign(struct hf_service_ids *ids, const struct hf_config *config,
 			   uint16_t *assigned, bool *is_new);

@@ -101,6 +101,11 @@ struct hf_conn_counters hf_dataplane_service_connections(const struct hf_datapla
 	return (struct hf_conn_counters){ 0 };
 }
 
+uint64_t hf_dataplane_service_denials(const struct hf_dataplane *dataplane, uint16_t id)
+{
+	return 0;
+}
+
 uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dataplane,
 				      struct hf_cached_flow *flows, uint32_t max)
 {

@@ -68,8 +68,6 @@ static void a_wrong_line_refuses_the_file(void **state)
 {
 	static const char *const wrong[] = { "192.0.2.0/33", "192.0.2", "example.net",
 					     "192.0.2.1 192.0.2.2", "<html>" };
-	static const char utf16[] = "\xff\xfe"
-				    "1\0.\0001\0.\0001\0.\0001\0";
 	char text[80];
 
 	(void)state;
@@ -77,8 +75,24 @@ static void a_wrong_line_refuses_the_file(void **state)
 		snprintf(text, sizeof(text), "192.0.2.1\r\n\r\n%s\r\n", wrong[i]);
 		expect_file_refused(WITH("deny_file: /denied"), text, strlen(text), "/denied:3: ");
 	}
-	expect_file_refused(WITH("deny_file: /denied"), utf16, sizeof(utf16) - 1, "/denied");
-	expect_file_refused(WITH("allow_file: /allowed"), "# soon\n", 7, "would allow no client");
+}
+
+static void utf16_is_read(void **state)
+{
+	static const char little[] = "\xff\xfe"
+				     "1\0.\0001\0.\0001\0.\0001\0\r\0\n\0#\0\n\x01",
+			  big[] = "\xfe\xff\0"
+				  "1\0.\0001\0.\0001\0.\0001\0\r\0\n\0#\x01\n";
+	const uint64_t hash = hash_of_file("1.1.1.1");
+
+	(void)state;
+	for (int i = 0; i < 2; i++) {
+		begin(WITH("allow_file: /allowed"));
+		assert_int_equal(hf_config_merge_file(config, 0, i ? big : little, sizeof(big) - 1),
+				 0);
+		assert_int_equal(config->client_files[0].hash, hash);
+		hf_config_free(config);
+	}
 }
 
 static void a_file_has_a_limit(void **state)
@@ -147,6 +161,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(the_form_of_a_file_changes_nothing),
 		cmocka_unit_test(a_wrong_line_refuses_the_file),
+		cmocka_unit_test(utf16_is_read),
 		cmocka_unit_test(a_file_has_a_limit),
 		cmocka_unit_test(wrong_keys_are_refused),
 		cmocka_unit_test(a_service_file_names_no_file),
