@@ -152,7 +152,7 @@ add_library(lbctl_doctor STATIC
     doctor/keys.c
     doctor/network.c
     doctor/tables.c)
-target_link_libraries(lbctl_doctor PUBLIC lbctl_views holdfast_next_hop)
+target_link_libraries(lbctl_doctor PUBLIC lbctl_config)
 
 # Configurations of IPVS and MetalLB as Holdfast's. Only import.c, this_host.c, script_host.c and files.c do I/O: the fuzzer has another files.c.
 add_library(lbctl_import STATIC

@@ -48,8 +48,10 @@ add_library(holdfast STATIC
     config/fault.c
     config/service_file.c
     config/locate.c
+    config/masked_text.c
     config/read.c
     config/schema.c
+    config/secret.c
     config/sections.c
     config/server_id.c
     config/show.c

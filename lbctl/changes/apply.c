@@ -135,6 +135,10 @@ int hf_command_apply(const struct hf_context *c)
 		c->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT | HF_PART_SERVICES, NULL);
 	const struct hf_node *local = hf_cluster_local(all);
 
+	if (local && local->written && local->written->unmasked) {
+		hf_error("permission denied; use sudo");
+		return HF_EXIT_FAILED;
+	}
 	if (local && local->lbnode && local->written && local->written->text.len)
 		return load_and_apply(c, all, c->arg_count ? c->args[0] : HF_DEFAULT_CONFIG);
 	hf_error("this node's lbnode does not answer; see `lbctl status`");

@@ -42,6 +42,8 @@ static void set_page_request(struct hf_daemon_query *q, const struct part *part,
 
 	if (part->paged_field)
 		*(uint32_t *)hf_message_field(body, "from") = from;
+	if (part->part == HF_PART_CONFIG_TEXT)
+		((Holdfast__WrittenAsk *)body)->is_masked = geteuid() != 0;
 	hf_query_set_request(q, hf_part_program(part->part), part->request_field, body);
 }
 

@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "lbctl/config/check.h"
+#include "lbctl/config/comparison.h"
 #include "lbctl/config/diff.h"
 #include "lbctl/config/file.h"
 #include "lbctl/client/gather.h"
@@ -140,6 +141,27 @@ static const struct hf_config *load_service_files(const struct hf_config *config
 	return config;
 }
 
+int hf_load_node_file(const char *instance, const char *path, const struct hf_config **config,
+		      struct hf_config_error *error)
+{
+	const int err = hf_config_load(path, config, error);
+	HF_SCOPED_CLUSTER *c =
+		err == -EACCES ? hf_gather(instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, HF_HERE)
+			       : NULL;
+	const struct hf_node *local = c ? hf_cluster_local(c) : NULL;
+
+	if (!local || !local->lbnode || strcmp(local->lbnode->config_path, path) != 0)
+		return err;
+	*config = hf_node_config(local);
+	if (!*config)
+		return err;
+	error->text[0] = '\0';
+	hf_warning("%s was not checked: this user can't read it; the configuration in force is "
+		   "used instead",
+		   path);
+	return 0;
+}
+
 const struct hf_config *hf_load_selected_config(const struct hf_context *context, bool is_offline,
 						char *path, size_t size,
 						struct hf_config_error *error)
@@ -150,7 +172,8 @@ const struct hf_config *hf_load_selected_config(const struct hf_context *context
 		snprintf(path, size, "%s", context->args[0]);
 	else
 		find_config(context, path, size);
-	if (hf_config_load(path, &config, error) < 0)
+	if (context->arg_count ? hf_config_load(path, &config, error)
+			       : hf_load_node_file(context->instance, path, &config, error))
 		return NULL;
 	if (is_offline || (has_valid_keys(config, error->text, sizeof(error->text)) &&
 			   is_valid_on_host(config, error)))

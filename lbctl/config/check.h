@@ -7,6 +7,11 @@
 #include "lbctl/command.h"
 #include "lib/config/config.h"
 
+/* Like hf_config_load(). But if `path` is the running lbnode's file, and this user may not read it,
+ * warns, and loads the masked text in force instead. */
+int hf_load_node_file(const char *instance, const char *path, const struct hf_config **config,
+		      struct hf_config_error *error);
+
 /* Loads the file that is the command's first argument, or else that of the running lbnode, and
  * writes its name to `path`. With `is_offline`, neither its key files nor the subnets of its next
  * hops are checked. The caller frees the result with hf_config_free(). Returns NULL on failure,

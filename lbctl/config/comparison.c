@@ -3,19 +3,43 @@
 
 #include <string.h>
 
+#include "lbctl/config/file.h"
+#include "lbctl/memory.h"
 #include "lib/base/log.h"
+#include "lib/config/sections.h"
+
+static const struct hf_config *parse_for_node(const struct hf_node *n, void *bytes, size_t length)
+{
+	struct hf_config text = { .text = bytes, .text_length = length };
+	const struct hf_config *config = NULL;
+
+	snprintf(text.node.name, sizeof(text.node.name), "%s", n->name);
+	return hf_config_reparse(&text, &config) == 0 ? config : NULL;
+}
 
 const struct hf_config *hf_node_config(const struct hf_node *n)
 {
-	struct hf_config text = { .text = NULL };
-	const struct hf_config *config = NULL;
+	return n->written && n->written->text.len
+		       ? parse_for_node(n, n->written->text.data, n->written->text.len)
+		       : NULL;
+}
 
-	if (!n->written || !n->written->text.len)
-		return NULL;
-	text.text = (char *)n->written->text.data;
-	text.text_length = n->written->text.len;
-	snprintf(text.node.name, sizeof(text.node.name), "%s", n->name);
-	return hf_config_reparse(&text, &config) == 0 ? config : NULL;
+/* Like hf_node_config(). But if the node's text is masked, and `file` has the same shared values,
+ * takes those from `file`, so that masks don't count as changes. */
+static const struct hf_config *unmask_config(const struct hf_node *n, const struct hf_config *file)
+{
+	const Holdfast__SharedDigest *real = n->written ? n->written->unmasked : NULL;
+	HF_SCOPED char *own = NULL;
+	HF_SCOPED char *text = NULL;
+
+	if (!real ||
+	    !hf_shared_digest_equal((struct hf_shared_digest){ real->unordered, real->ordered },
+				    hf_text_digest_make(file->text, file->text_length).shared))
+		return hf_node_config(n);
+	own = hf_pick_sections(n->written->text.data, n->written->text.len, HF_SECTIONS_OWN);
+	text = hf_join_sections(own, (struct hf_base_comment){ .lineage = 0 }, file->text,
+				file->text_length);
+	return parse_for_node(n, text, strlen(text));
 }
 
 static void load_service_files(const struct hf_config *config)
@@ -30,7 +54,7 @@ bool hf_comparison_init(struct hf_comparison *c, struct hf_changes *changes,
 {
 	int err;
 
-	*c = (struct hf_comparison){ changes, cluster, node, .old = hf_node_config(node) };
+	*c = (struct hf_comparison){ changes, cluster, node, .old = unmask_config(node, next) };
 	err = hf_config_reparse(next, &c->next);
 	load_service_files(c->old);
 	load_service_files(c->next);

@@ -7,6 +7,7 @@
 #include "lbctl/config/diff_values.h"
 #include "lbctl/memory.h"
 #include "lib/config/effective.h"
+#include "lib/config/secret.h"
 
 /* A node's values, sorted by path. Those before `position` have been compared. */
 struct values_reader {
@@ -36,7 +37,7 @@ static bool is_equal(const char *a, const char *b)
 }
 
 /* Returns a text such as "300 on lb1, lb2; not set on lb3". The caller frees it. */
-static char *describe_values(const struct values_reader *readers, uint32_t count)
+static char *describe_values(const struct values_reader *readers, uint32_t count, const char *path)
 {
 	char *text = NULL;
 
@@ -48,7 +49,9 @@ static char *describe_values(const struct values_reader *readers, uint32_t count
 		if (first < i)
 			continue;
 		hf_append_text(&text, "%s%s on %s", i ? "; " : "",
-			       readers[i].text ? readers[i].text : "not set", readers[i].node);
+			       readers[i].text ? HF_WITHOUT_SECRET(path, readers[i].text)
+					       : "not set",
+			       readers[i].node);
 		for (uint32_t k = i + 1; k < count; k++)
 			if (is_equal(readers[k].text, readers[i].text))
 				hf_append_text(&text, ", %s", readers[k].node);
@@ -81,7 +84,7 @@ static void compare_path(struct hf_changes *changes, struct values_reader *reade
 		is_written |= has && !r->values.list[r->position].is_default;
 	}
 	if ((differs || (is_missing && is_written)) && !hf_is_per_node_key(path)) {
-		groups = describe_values(readers, count);
+		groups = describe_values(readers, count, path);
 		hf_change_add(changes, "key", HF_FLOWS_UNKNOWN, "%s: %s", path, groups);
 		free(groups);
 	}

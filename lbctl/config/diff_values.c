@@ -14,6 +14,7 @@
 #include "lbctl/memory.h"
 #include "lib/base/log.h"
 #include "lib/config/effective.h"
+#include "lib/config/secret.h"
 
 static bool has_suffix(const char *path, const char *suffix)
 {
@@ -61,11 +62,16 @@ static void diff_value(struct hf_changes *changes, const struct hf_config_value 
 		    (are_defaults && strcmp(now->path, "node.name") == 0))
 			return;
 		hf_change_add(changes, "key", HF_FLOWS_UNKNOWN, "~ %s: %s instead of %s%s",
-			      now->path, next->text, now->text,
-			      are_defaults ? ", because its default changes" : "");
+			      now->path, HF_WITHOUT_SECRET(now->path, next->text),
+			      HF_WITHOUT_SECRET(now->path, now->text),
+			      are_defaults ? ", because its default changes"
+			      : strstr(now->text, HF_SECRET_PREFIX)
+				      ? ", perhaps: only root can compare secrets"
+				      : "");
 	} else if (!are_defaults) {
 		hf_change_add(changes, "key", HF_FLOWS_UNKNOWN, "%c %s: %s", now ? '-' : '+',
-			      (now ?: next)->path, (now ?: next)->text);
+			      (now ?: next)->path,
+			      HF_WITHOUT_SECRET((now ?: next)->path, (now ?: next)->text));
 	}
 }
 

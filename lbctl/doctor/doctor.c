@@ -6,6 +6,7 @@
 #include <unistd.h>
 
 #include "lbctl/client/gather.h"
+#include "lbctl/config/check.h"
 #include "lbctl/doctor/bird.h"
 #include "lbctl/doctor/cluster.h"
 #include "lbctl/doctor/findings.h"
@@ -34,7 +35,7 @@ static const struct hf_config *load_running_config(struct hf_findings *findings,
 		hf_finding_add(findings, HF_HEALTH_BAD, "configuration",
 			       "Write it, or name another file: `lbctl doctor --config FILE`.",
 			       "there is no %s, and lbnode does not say which file it uses", path);
-	else if (hf_config_load(path, &config, &error) < 0)
+	else if (hf_load_node_file(context->instance, path, &config, &error) < 0)
 		hf_finding_add(findings, HF_HEALTH_BAD, "configuration", "man holdfast.yaml", "%s",
 			       error.text);
 	else

@@ -86,8 +86,7 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 	case HOLDFAST__TO_NODE__BODY_SERVICES:
 		return hf_answer_services(&deps->services, message->services->from, from);
 	case HOLDFAST__TO_NODE__BODY_WRITTEN:
-		return hf_answer_config_text(deps->changes, deps->lbnode->instance,
-					     message->written, from);
+		return hf_answer_config_text(deps->changes, deps->lbnode, message->written, from);
 	case HOLDFAST__TO_NODE__BODY_HISTORY:
 		return hf_answer_history(deps->changes, from);
 	case HOLDFAST__TO_NODE__BODY_LOG:

@@ -12,11 +12,14 @@
 #include "lbnode/control/history_answers.h"
 
 #include <stdlib.h>
+#include <string.h>
 #include <sys/param.h>
 
 #include "lbnode/config/journal_file.h"
 #include "lbnode/control/answer.h"
+#include "lbnode/lbnode.h"
 #include "lbnode/persist/saved_config.h"
+#include "lib/config/masked_text.h"
 #include "lib/socket/seqpacket.h"
 
 #define TEXT_MAX (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
@@ -118,14 +121,38 @@ static uint8_t *load_text(const struct hf_changes *changes, const char *instance
 	return entry ? (uint8_t *)hf_journal_text_load(instance, entry->text.bytes, length) : NULL;
 }
 
-bool hf_answer_config_text(const struct hf_changes *changes, const char *instance,
+/* Returns the active text without its secrets, or NULL. It is kept until the next call, because a
+ * large text is slow to mask, and is asked for in many chunks. */
+static uint8_t *mask_active_text(const struct hf_lbnode *lbnode, size_t *length)
+{
+	static char *masked;
+	static uint64_t masked_digest;
+	const struct hf_config *c = lbnode->config;
+	const uint64_t digest = hf_text_digest_bytes(c->text, c->text_length);
+
+	if (!masked || masked_digest != digest) {
+		free(masked);
+		masked = hf_config_mask_text(c->text, c->text_length, lbnode->keys);
+		masked_digest = digest;
+	}
+	*length = masked ? strlen(masked) : 0;
+	return (uint8_t *)masked;
+}
+
+bool hf_answer_config_text(const struct hf_changes *changes, const struct hf_lbnode *lbnode,
 			   const Holdfast__WrittenAsk *request, struct hf_connection *to)
 {
 	Holdfast__Written body = HOLDFAST__WRITTEN__INIT;
+	Holdfast__SharedDigest digest;
 	size_t length = 0;
-	uint8_t *text = load_text(changes, instance, request->digest, &length);
+	uint8_t *text = request->is_masked
+				? mask_active_text(lbnode, &length)
+				: load_text(changes, lbnode->instance, request->digest, &length);
 	bool is_sent;
 
+	if (request->is_masked)
+		hf_shared_digest_pack(hf_changes_rollout(changes)->journal.list[0].text.shared,
+				      body.unmasked = &digest);
 	if (text && request->from < length) {
 		body.text.data = text + request->from;
 		body.text.len = MIN(length - request->from, TEXT_MAX);
@@ -135,6 +162,7 @@ bool hf_answer_config_text(const struct hf_changes *changes, const char *instanc
 				    : 0;
 	}
 	is_sent = hf_connection_send(to, HF_ANSWER(WRITTEN, written, &body)) == 0;
-	free(text);
+	if (!request->is_masked)
+		free(text);
 	return is_sent;
 }

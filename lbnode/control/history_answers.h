@@ -9,7 +9,7 @@
 bool hf_answer_history(const struct hf_changes *changes, struct hf_connection *to);
 /* Replies with one chunk of a configuration text: of the stored text with the requested digest, or
  * of the active text if no digest is given. The chunk is empty if the node has no such text. */
-bool hf_answer_config_text(const struct hf_changes *changes, const char *instance,
+bool hf_answer_config_text(const struct hf_changes *changes, const struct hf_lbnode *lbnode,
 			   const Holdfast__WrittenAsk *request, struct hf_connection *to);
 
 #endif

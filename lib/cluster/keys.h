@@ -46,6 +46,7 @@ enum hf_key_use {
 	/* 16 bytes; 10 of them are a secret by which the data plane marks the frames that it passes
 	 * to the kernel. */
 	HF_KEY_MARK = 5,
+	HF_KEY_MASK = 6, /* 16 bytes: the SipHash key for fingerprints of masked secrets */
 };
 
 /* Reads a key file. Returns 0, or a negative errno and in error[0..size-1] a line that says what is

@@ -10,6 +10,7 @@
 
 #include "lib/base/text.h"
 #include "lib/config/internal.h"
+#include "lib/config/secret.h"
 
 /* Memory for a configuration's texts and lists: a list of blocks. */
 struct config_block {
@@ -232,16 +233,38 @@ int hf_config_read_file(struct hf_config_text *text)
 	return err;
 }
 
+/* A mask that was copied from lbctl's output would replace the password, and fail all checks. */
+static int refuse_masks(const char *path, const struct hf_config *c, struct hf_config_error *error)
+{
+	for (const struct hf_config_pool *p = c->pools; p < c->pools + c->pool_count; p++) {
+		if (!hf_check_is_masked(&p->check))
+			continue;
+		snprintf(error->text, sizeof(error->text),
+			 "%.300s: pools[%s].check: has the mask " HF_SECRET_MASK
+			 "; write the real value, which root finds in a node's file",
+			 path, p->name);
+		return -EINVAL;
+	}
+	return 0;
+}
+
 int hf_config_load(const char *path, const struct hf_config **config, struct hf_config_error *error)
 {
 	struct hf_config_text text = { .path = path, .error = error };
+	const struct hf_config *loaded = NULL;
 	int err = hf_config_read_file(&text);
 
 	if (err)
 		return err;
-	err = load_text(&text, config);
-	if (!err)
+	err = load_text(&text, &loaded);
+	if (!err && refuse_masks(path, loaded, error) < 0) {
+		hf_config_free(loaded);
+		return -EINVAL;
+	}
+	if (!err) {
+		*config = loaded;
 		return 0;
+	}
 	if (err == -ENOMEM)
 		snprintf(error->text, sizeof(error->text), "%s: out of memory", path);
 	else

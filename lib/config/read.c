@@ -13,6 +13,7 @@
 
 #include "lib/base/array.h"
 #include "lib/config/internal.h"
+#include "lib/config/secret.h"
 
 struct file_reader {
 	const struct hf_config_text *text;
@@ -313,7 +314,12 @@ static int read_value(struct hf_yaml_node *w, const struct hf_config_key *key)
 static int refuse_key(const struct hf_yaml_node *w)
 {
 	const char *similar = hf_config_similar_key(w->text);
+	const int word = (int)strcspn(w->text, " :=\"'");
 
+	/* Without ": ", a key and its value are read as one key. */
+	if (w->text[word] && hf_secret_find(HF_FORMAT("check.%.*s", word, w->text), w->text + word))
+		return report_fault(w->file, w->line, "%.*s: needs a colon and a space after it",
+				    word, w->text);
 	if (!similar)
 		return report_fault(w->file, w->line,
 				    "%.63s: unknown key; `man holdfast.yaml` lists all", w->text);

@@ -5,6 +5,7 @@
 
 #include "lib/base/format.h"
 #include "lib/base/text.h"
+#include "lib/config/secret.h"
 #include "lib/config/text_digest.h"
 #include "lib/config/values.h"
 
@@ -39,6 +40,21 @@ static size_t count_common(const char *a, const char *b)
 	return i;
 }
 
+static bool has_secret(const struct hf_config_value *v)
+{
+	return hf_secret_find(v->path, v->text);
+}
+
+static void add_changed(struct summary *s, const struct hf_config_value *from,
+			const struct hf_config_value *to)
+{
+	/* Even a command without arguments is left out: see hf_secret_cut_summary(). */
+	if (has_secret(from) || has_secret(to) || hf_secret_find(to->path, " -> "))
+		add_item(s, HF_FORMAT("%s changed", to->path));
+	else
+		add_item(s, HF_FORMAT("%s: %s -> %s", to->path, from->text, to->text));
+}
+
 /* Reports a value that only one of the two files has. `other` has the other file's sorted values,
  * and `at` is where the value would be among them. If `other` lacks the whole pool, backend or
  * service, only that is named. */
@@ -52,6 +68,8 @@ static void add_missing(struct summary *s, const struct hf_config_value *v,
 	if (end)
 		add_item(s, HF_FORMAT("%.*s %s", (int)(end + 1 - v->path), v->path,
 				      is_added ? "added" : "removed"));
+	else if (is_added && has_secret(v))
+		add_item(s, HF_FORMAT("%s added", v->path));
 	else if (is_added)
 		add_item(s, HF_FORMAT("%s: %s", v->path, v->text));
 	else
@@ -71,8 +89,7 @@ static void compare_values(struct summary *s, const struct hf_config_values *fro
 		else if (order > 0)
 			add_missing(s, &to->list[k], from, i, true);
 		else if (strcmp(from->list[i].text, to->list[k].text) != 0)
-			add_item(s, HF_FORMAT("%s: %s -> %s", to->list[k].path, from->list[i].text,
-					      to->list[k].text));
+			add_changed(s, &from->list[i], &to->list[k]);
 		i += order <= 0;
 		k += order >= 0;
 	}

@@ -9,6 +9,7 @@
 
 #include "lib/config/check_type.h"
 #include "lib/config/internal.h"
+#include "lib/config/secret.h"
 
 #define TIMEOUT_MIN	10 /* ms */
 #define TIMEOUT_MAX	3600000
@@ -128,7 +129,8 @@ static int validate_texts(const struct hf_yaml_node *w, const struct hf_config_c
 		return hf_config_fault(w, "key_file", "\"%.80s\" is not a full path",
 				       check->key_file);
 	if (check->path && check->path[0] != '/')
-		return hf_config_fault(w, "path", "\"%.80s\" must begin with /", check->path);
+		return hf_config_fault(w, "path", "\"%.80s\" must begin with /",
+				       HF_WITHOUT_SECRET("check.path", check->path));
 	/* libcurl would refuse each probe whose URL has blanks or quotes. */
 	if (check->path && (strpbrk(check->path, " \t\"") || strlen(check->path) > PATH_LENGTH_MAX))
 		return hf_config_fault(w, "path",
@@ -139,10 +141,10 @@ static int validate_texts(const struct hf_yaml_node *w, const struct hf_config_c
 		return hf_config_fault(
 			w, "host",
 			"\"%.80s\" is not a host; use a name or an address, with :PORT if needed",
-			check->host);
+			HF_WITHOUT_SECRET("check.host", check->host));
 	if (check->command && check->command[0][0] != '/')
 		return hf_config_fault(w, "command", "\"%.80s\" is not the full path of a program",
-				       check->command[0]);
+				       HF_WITHOUT_SECRET("check.command", check->command[0]));
 	return 0;
 }
 

@@ -111,9 +111,9 @@ static enum hf_caller needed_by_lbnode(const Holdfast__ToNode *m)
 	case HOLDFAST__TO_NODE__BODY_EXPLAIN:
 	case HOLDFAST__TO_NODE__BODY_PAST:
 	case HOLDFAST__TO_NODE__BODY_HISTORY:
-	/* The configuration has no secrets, only the paths of key files. */
-	case HOLDFAST__TO_NODE__BODY_WRITTEN:
 		return HF_CALLER_READER;
+	case HOLDFAST__TO_NODE__BODY_WRITTEN:
+		return m->written->is_masked ? HF_CALLER_READER : HF_CALLER_SYNCD;
 	case HOLDFAST__TO_NODE__BODY_DRAIN:
 	case HOLDFAST__TO_NODE__BODY_UNDRAIN:
 	case HOLDFAST__TO_NODE__BODY_OVERRIDE:

@@ -2,8 +2,8 @@
 /*
  * Access to a daemon's socket. Root and the daemon's own user may send all messages. syncd may send
  * only what it forwards for operators on other nodes. Members of the group `holdfast` may send
- * questions, which change nothing. Nobody else can connect if that group exists, so nobody else can
- * use up the daemon's connections.
+ * questions, which change nothing and reveal no secret. Nobody else can connect if that group
+ * exists, so nobody else can use up the daemon's connections.
  */
 #ifndef HF_CALLER_H
 #define HF_CALLER_H

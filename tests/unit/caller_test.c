@@ -64,9 +64,9 @@ static void only_questions_change_nothing(void **state)
 	(void)state;
 	check_all(HOLDFAST__PROGRAM__PROGRAM_SYNCD, " status log ", " reload trial forget ");
 	check_all(HOLDFAST__PROGRAM__PROGRAM_LBNODE,
-		  " state overrides backends facts services log explain written past history ",
+		  " state overrides backends facts services log explain past history ",
 		  " drain undrain override reload trial stage confirm rollback spread trace probe "
-		  "clients ");
+		  "clients written ");
 	check_all(HOLDFAST__PROGRAM__PROGRAM_LBBGP, " ask log ", " drain reload trial ");
 }
 
@@ -98,6 +98,15 @@ static void a_call_is_what_it_asks(void **state)
 	assert_false(call_asks(HOLDFAST__PROGRAM__PROGRAM_SYNCD, call, sizeof(call)));
 	assert_false(call_asks(HOLDFAST__PROGRAM__PROGRAM_NONE, status, sizeof(status)));
 	assert_false(call_asks(77, status, sizeof(status)));
+}
+
+static void readers_get_only_a_masked_configuration(void **state)
+{
+	const uint8_t real[] = { 0x82, 1, 0 }, masked[] = { 0x82, 1, 2, 3 << 3, 1 };
+
+	(void)state;
+	assert_true(call_asks(HOLDFAST__PROGRAM__PROGRAM_LBNODE, masked, sizeof(masked)));
+	assert_false(call_asks(HOLDFAST__PROGRAM__PROGRAM_LBNODE, real, sizeof(real)));
 }
 
 static void what_is_no_message_asks_nothing(void **state)
@@ -150,6 +159,7 @@ int main(void)
 		cmocka_unit_test(only_the_group_can_connect),
 		cmocka_unit_test(only_questions_change_nothing),
 		cmocka_unit_test(a_call_is_what_it_asks),
+		cmocka_unit_test(readers_get_only_a_masked_configuration),
 		cmocka_unit_test(what_is_no_message_asks_nothing),
 	};
 

@@ -21,6 +21,7 @@
 
 #include "lib/base/text.h"
 #include "lib/cluster/change_id.h"
+#include "lib/config/secret.h"
 
 #define KEY_LENGTH 9
 /* A pruned revision stays in the store as an empty entry for this long, so that all nodes learn of
@@ -90,6 +91,7 @@ static void unpack_revision(const Holdfast__Revision *from, uint64_t node, struc
 	snprintf(r->summary, sizeof(r->summary), "%s", from->summary);
 	hf_text_sanitize(r->author);
 	hf_text_sanitize(r->summary);
+	hf_secret_cut_summary(r->summary);
 }
 
 static void write_key(uint8_t key[KEY_LENGTH], uint64_t id)

@@ -19,6 +19,7 @@
 #include "lib/base/format.h"
 #include "lib/base/lateness.h"
 #include "lib/config/check_type.h"
+#include "lib/config/secret.h"
 
 /* HOUSEKEEPING_MS: how often votes and verdicts are scanned for those that need a refresh.
  * RETRY_MS: the minimum wait after this node could not start a probe. */
@@ -235,7 +236,9 @@ static void handle_start_failure(struct hf_health *h, struct hf_health_target *t
 		retry_probe_later(h, t, now);
 		return;
 	}
-	cause = hf_cause_make(HF_CAUSE_UNABLE, HF_FORMAT(" %s", t->pool->check.command[0]));
+	cause = hf_cause_make(
+		HF_CAUSE_UNABLE,
+		HF_FORMAT(" %s", HF_WITHOUT_SECRET("check.command", t->pool->check.command[0])));
 	finish_probe(h, t, false, &cause, now);
 }
 

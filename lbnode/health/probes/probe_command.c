@@ -10,6 +10,7 @@
 #include "lbnode/health/probes/probe_ops.h"
 #include "lbnode/health/probes/supervisor.h"
 #include "lib/base/format.h"
+#include "lib/config/secret.h"
 #include "lib/daemon/handle.h"
 
 struct command_probe {
@@ -89,7 +90,8 @@ static bool spawn_check_command(struct command_probe *c, const struct hf_probe_t
 	snprintf(address, sizeof(address), "HOLDFAST_ADDRESS=%s",
 		 hf_address_format(&t->address, text));
 	snprintf(port, sizeof(port), "HOLDFAST_PORT=%u", t->port);
-	snprintf(c->program, sizeof(c->program), "%s", t->check->command[0]);
+	snprintf(c->program, sizeof(c->program), "%s",
+		 HF_WITHOUT_SECRET("check.command", t->check->command[0]));
 	return hf_supervisor_start(&c->supervisor, arguments, environment);
 }
 

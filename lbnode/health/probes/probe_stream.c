@@ -16,6 +16,7 @@
 
 #include "lbnode/health/probes/transfer.h"
 #include "lib/base/format.h"
+#include "lib/config/secret.h"
 #include "lib/daemon/handle.h"
 
 #define QUOTE_SIZE 112 /* leaves room for the rest of a cause's text */
@@ -39,10 +40,13 @@ _Static_assert(QUOTE_SIZE <= HF_EXCERPT_TEXT, "a quote must fit into a probe's p
 static void quote_answer(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT])
 {
 	const struct stream_probe *s = (const struct stream_probe *)probe;
+	char start[QUOTE_SIZE];
 
 	text[0] = '\0';
 	if (s->received)
-		hf_text_quote(text, QUOTE_SIZE, s->answer, s->received);
+		hf_text_quote(text, QUOTE_SIZE, start,
+			      hf_secret_hide_echo(probe->target->check, s->answer, s->received,
+						  start, sizeof(start)));
 }
 
 static void pass_stream(struct stream_probe *s)

@@ -271,6 +271,13 @@ static void old_revisions_are_pruned(void **state)
 
 #define TEST(name) cmocka_unit_test_setup_teardown(name, set_up, tear_down)
 
+static void a_revision_is_read_without_the_secrets_in_its_summary(void **state)
+{
+	(void)state;
+	post((struct hf_revision){ 1, .summary = "pools[web].check.send: hunter1 -> hunter2" });
+	assert_string_equal(history.list[0].summary, "pools[web].check.send changed");
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -291,6 +298,7 @@ int main(void)
 		TEST(a_node_that_returns_to_the_first_values_takes_no_other_along),
 		TEST(a_failed_canary_rejects_its_edit_until_it_is_loaded_again),
 		TEST(old_revisions_are_pruned),
+		TEST(a_revision_is_read_without_the_secrets_in_its_summary),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

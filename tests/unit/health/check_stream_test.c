@@ -85,6 +85,16 @@ static void a_server_that_closes_early_fails(void **state)
 	assert_string_equal(probe_result(), WRONG ": \"421 \\\"busy\\\"\\x1b[0m\\r\\n\"");
 }
 
+static void an_answer_does_not_repeat_the_password(void **state)
+{
+	(void)state;
+	accept_check(TCP(SEND("AUTH hunter2\r\n"), EXPECT("+OK")));
+	must_receive("AUTH hunter2\r\n", 14);
+	REPLY("-ERR 'hunter2' is unknown");
+	close(server);
+	assert_string_equal(probe_result(), WRONG ": \"-ERR '*******' is unknown\"");
+}
+
 /* The server leaves the request unread, so closing resets the connection. */
 static const char *answer_and_reset(const char *answer)
 {
@@ -252,6 +262,7 @@ int main(int argc, char **argv)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(an_answer_may_follow_a_banner_and_come_in_pieces),
 		cmocka_unit_test(a_server_that_closes_early_fails),
+		cmocka_unit_test(an_answer_does_not_repeat_the_password),
 		cmocka_unit_test(an_answer_counts_although_a_reset_follows),
 		cmocka_unit_test(silence_and_refusal_are_not_wrong_answers),
 		cmocka_unit_test(an_endless_answer_is_cut_off),

@@ -8,6 +8,8 @@
 
 #include "lbctl/changes/edit_guard.h"
 #include "lib/base/format.h"
+#include "lib/config/masked_text.h"
+#include "lib/config/text_digest.h"
 #include "tests/unit/config_file.h"
 #include "tests/unit/unit.h"
 
@@ -337,6 +339,36 @@ static void nodes_are_compared_by_effective_values(void **state)
 			    "key ? newer: not set on lb1; 1 on lb2\n");
 }
 
+#define SENDS(word) WEB("check: {type: tcp, send: " word "}, ", A)
+
+static void a_secret_differs_without_being_shown(void **state)
+{
+	(void)state;
+	run(SENDS("hunter1"));
+	expect(SENDS("hunter2"), "~ pools[web].check.send: <secret> instead of <secret>\n");
+	expect_no(SENDS("hunter2"), "hunter");
+	expect(WEB("check: {type: tcp}, ", A), "- pools[web].check.send: <secret>\n");
+	assert_string_equal(diff_nodes(SENDS("hunter1")), "");
+	assert_string_equal(diff_nodes(SENDS("hunter2")),
+			    "key ? pools[web].check.send: <secret> on lb1; <secret> on lb2\n");
+}
+
+static void a_reader_compares_a_file_with_a_masked_text(void **state)
+{
+	const char *text = SENDS("hunter1");
+	const struct hf_shared_digest real = hf_text_digest_make(text, strlen(text)).shared;
+	Holdfast__SharedDigest digest = { .unordered = real.unordered, .ordered = real.ordered };
+	char *masked = hf_config_mask_text(text, strlen(text), &(struct hf_key_ring){ .count = 0 });
+
+	(void)state;
+	run(text);
+	r.written.text = (ProtobufCBinaryData){ strlen(masked), (uint8_t *)masked };
+	r.written.unmasked = &digest;
+	assert_string_equal(diff(text), "");
+	expect(SENDS("hunter2"), "check.send: <secret> instead of <secret>, perhaps");
+	free(masked);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -350,6 +382,8 @@ int main(void)
 		cmocka_unit_test(a_rename_drains_nothing),
 		cmocka_unit_test(a_change_behind_another_key_is_reported),
 		cmocka_unit_test(nodes_are_compared_by_effective_values),
+		cmocka_unit_test(a_secret_differs_without_being_shown),
+		cmocka_unit_test(a_reader_compares_a_file_with_a_masked_text),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, stop);
