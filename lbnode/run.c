@@ -24,7 +24,9 @@
 #include "lib/bpf/bpf_log.h"
 #include "lib/bpf/bpffs.h"
 #include "lib/bpf/cls_bpf.h"
+#include "lib/config/file_access.h"
 #include "lib/daemon/preflight.h"
+#include "lib/daemon/user.h"
 #include "lib/nic/other_nics.h"
 
 /* Whether the NIC drivers accept native XDP shows only at the end of the start. If one refuses,
@@ -37,6 +39,9 @@ int hf_lbnode_run(const char *config_path, const char *instance)
 
 	if (err)
 		return err;
+	/* Without CAP_CHOWN, only a member can give a file to the group. */
+	hf_user_join_group(hf_config_group());
+	hf_config_file_protect(config_path);
 	/* Undo a configuration change that was never confirmed. Sets `load_path` to the file to
 	 * load. */
 	hf_rollback_file_restore_at_start(instance, config_path, load_path);

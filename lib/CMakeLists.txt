@@ -46,6 +46,7 @@ add_library(holdfast STATIC
     config/predecessors.c
     config/effective.c
     config/fault.c
+    config/file_access.c
     config/service_file.c
     config/locate.c
     config/masked_text.c

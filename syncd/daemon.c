@@ -192,7 +192,8 @@ static void check_files(const struct daemon *d)
 			   "user's group, and `chmod 640` it",
 			   path);
 	if (access(d->options.config_path, R_OK) < 0)
-		hf_warning("syncd's user can't read %s, so a reload will fail",
+		hf_warning("syncd's user can't read %s, so a reload will fail; add that user to "
+			   "the group " HF_GROUP_CONFIG,
 			   d->options.config_path);
 }
 

@@ -13,7 +13,7 @@ for part in lab logs expect; do source "integration/lib/$part.sh"; done
 note_failure() { printf '%s\n' "$1" >&2; }
 take_lab_name --name users
 SCRATCH=$RUN
-has_own_users() { [ "$(in_lab id -Gn holdfast)" = 'holdfast holdfast-key' ]; }
+has_own_users() { [ "$(in_lab id -Gn holdfast)" = 'holdfast holdfast-key holdfast-config' ]; }
 list_users() { cat /etc/passwd /etc/group; }
 
 before=$(list_users)

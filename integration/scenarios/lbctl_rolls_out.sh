@@ -39,7 +39,7 @@ chmod 664 "$RUN/lb1/holdfast.yaml"
 expect "an operator takes them back" lbctl lb1 rollback --reason "too slow"
 expect "the former ones are in force" weights_are 100
 expect "and in the files" all_are_lab_configs
-expect "whose group may still write" test "$(stat -c %a "$RUN/lb1/holdfast.yaml")" = 664
+expect "which only the daemons may read" test "$(stat -c %G:%a "$RUN/lb1/holdfast.yaml")" = holdfast-config:640
 
 set_weight 70
 lbctl lb1 reload --confirm 300 >/dev/null

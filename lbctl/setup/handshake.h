@@ -9,7 +9,7 @@
  *
  *  1. the key file;
  *  2. the configuration;
- *  3. "private" if other users may not read that;
+ *  3. the word "private", which is not read;
  *  4. "replace" if the inviter waits in `lbctl replace`;
  *  5. the new node's ports that the inviter finds closed, as text for the operator;
  *  6. with "replace", an offer in JSON: {"force": BOOLEAN, "file": a summary as in pair.h}.

@@ -10,7 +10,6 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/file.h>
-#include <sys/stat.h>
 #include <sys/wait.h>
 #include <unistd.h>
 
@@ -20,6 +19,7 @@
 #include "lbctl/setup/hook.h"
 #include "lib/base/log.h"
 #include "lib/base/replace_file.h"
+#include "lib/config/file_access.h"
 #include "lib/config/sections.h"
 #include "lib/kernel/next_hop.h"
 #include "lib/system/groups.h"
@@ -95,14 +95,13 @@ bool hf_host_can_become_node(const char *config)
 
 /* Creates the file unless it exists. Returns 1 if it was created, 0 if it existed, or -1 after an
  * error. */
-static int create_file(const char *path, const char *text, mode_t mode, gid_t group)
+static int create_file(const char *path, struct hf_new_file file)
 {
 	int err;
 
 	if (access(path, F_OK) == 0)
 		return 0;
-	err = hf_replace_file(path,
-			      &(struct hf_new_file){ text, strlen(text), mode, .group = group });
+	err = hf_replace_file(path, &file);
 	if (err)
 		hf_error("can't write %s: %s", path, strerror(-err));
 	return err ? -1 : 1;
@@ -181,38 +180,28 @@ static int create_keys(const char *keys)
 	else if (present)
 		return 0;
 	else if (keys)
-		return create_file(KEY_FILE, keys, 0640, group->gr_gid);
+		return create_file(KEY_FILE, (struct hf_new_file){ keys, strlen(keys), 0640,
+								   .group = group->gr_gid });
 	else if (hf_host_run("said=$(syncd keygen " KEY_FILE " 2>&1) || ! echo \"$said\" >&2"))
 		return 1;
 	return -1;
 }
 
-bool hf_file_is_private(const char *path)
-{
-	struct stat status;
-
-	return stat(path, &status) == 0 && S_ISREG(status.st_mode) && !(status.st_mode & S_IROTH);
-}
-
-/* Creates the configuration file. If `is_private`, only root and the daemons' group may read it. */
-static int create_config(const char *config, bool is_private)
+static int create_config(const char *config)
 {
 	HF_SCOPED char *text = add_base_comment(config);
-	const struct group *group = is_private ? getgrnam(HF_GROUP_READERS) : NULL;
 
-	return create_file(HF_DEFAULT_CONFIG, text, is_private ? 0640 : 0644,
-			   group ? group->gr_gid : 0);
+	return create_file(HF_DEFAULT_CONFIG, hf_config_new_file(text, strlen(text)));
 }
 
-bool hf_host_set_up(const struct hf_context *context, const char *config, bool is_private,
-		    const char *keys)
+bool hf_host_set_up(const struct hf_context *context, const char *config, const char *keys)
 {
 	const int new_key = create_keys(keys);
 	int new_config;
 	bool is_good;
 
 	hf_hook_warn(config);
-	new_config = new_key < 0 ? -1 : create_config(config, is_private);
+	new_config = new_key < 0 ? -1 : create_config(config);
 	is_good = new_config >= 0 && is_valid(context);
 	if (is_good && start_node()) {
 		hf_hook_show(context->instance);

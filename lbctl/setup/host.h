@@ -15,23 +15,14 @@ void hf_host_write_head(FILE *out, const struct hf_config_cluster *cluster);
  * file or one that equals `config`. Logs the reason if not. */
 bool hf_host_can_become_node(const char *config);
 
-/* This word follows the configuration in the reply to `lbctl join`, if the configuration's file is
- * private. */
-#define HF_JOIN_PRIVATE "private"
-
 /* In the reply to `lbctl join`, this word tells the new node that it is to replace its keepalived,
  * too. */
 #define HF_JOIN_REPLACE "replace"
 
-/* Whether other users can't read the file. A configuration may have secrets, so its copies get the
- * same protection. */
-bool hf_file_is_private(const char *path);
-
 /* Makes this host a node: writes the key file and the configuration unless they exist, and starts
  * the systemd units. If `keys` is NULL, it generates new ones. Returns false on failure, after
  * removing the files that it wrote. */
-bool hf_host_set_up(const struct hf_context *context, const char *config, bool is_private,
-		    const char *keys);
+bool hf_host_set_up(const struct hf_context *context, const char *config, const char *keys);
 
 /* Undoes hf_host_set_up(), and keeps the configuration as FILE.old. */
 bool hf_host_undo(void);

@@ -160,10 +160,8 @@ static bool may_use_vips(const char *text)
 
 static int start_cluster(const struct hf_context *c, const char *config)
 {
-	const bool is_private = c->arg_count && hf_file_is_private(c->args[0]);
-
 	if (!hf_host_can_become_node(config) || !may_use_vips(config) ||
-	    !hf_host_set_up(c, config, is_private, NULL))
+	    !hf_host_set_up(c, config, NULL))
 		return HF_EXIT_FAILED;
 	if (hf_verify_service(c->instance))
 		return hf_command_invite(c);

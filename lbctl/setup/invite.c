@@ -72,7 +72,7 @@ static void write_flags(FILE *out, const Holdfast__NodeFacts *here, const struct
 {
 	char closed[HF_CLOSED_TEXT];
 
-	fprintf(out, "%c%s", 0, hf_file_is_private(here->config_path) ? HF_JOIN_PRIVATE : "");
+	fprintf(out, "%cprivate", 0);
 	fprintf(out, "%c%s", 0, here->stands_aside ? HF_JOIN_REPLACE : "");
 	fprintf(out, "%c%s", 0, guest ? hf_firewall_find_closed(config, guest, closed) : "");
 }

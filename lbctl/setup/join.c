@@ -154,12 +154,11 @@ static bool join_with(const struct hf_context *c, const struct hf_address *invit
 		      const char *reply)
 {
 	const char *keys = find_part(reply, KEYS), *config = find_part(reply, CONFIG);
-	const bool is_private = strcmp(find_part(reply, ACCESS), HF_JOIN_PRIVATE) == 0;
 	const bool replaces = requests_replace(reply);
 	bool has_contact;
 
-	if (replaces ? !hf_takeover_prepare(c, config, is_private, keys, "")
-		     : !hf_host_set_up(c, config, is_private, keys)) {
+	if (replaces ? !hf_takeover_prepare(c, config, keys, "")
+		     : !hf_host_set_up(c, config, keys)) {
 		hf_notice("the token is used up; " NEW_TOKEN);
 		return false;
 	}

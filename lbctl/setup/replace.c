@@ -135,7 +135,7 @@ static bool prepare_first(const struct hf_context *c, struct hf_survey *survey)
 	config = write_first_file(imported);
 	hf_config_free(imported);
 	offer = write_offer(c, &survey->import);
-	return hf_takeover_prepare(c, config, hf_file_is_private(survey->path), NULL, offer);
+	return hf_takeover_prepare(c, config, NULL, offer);
 }
 
 int hf_command_replace(const struct hf_context *c)

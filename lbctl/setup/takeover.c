@@ -40,8 +40,8 @@ static void on_signal(int signal)
 	is_interrupted = true;
 }
 
-bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is_private,
-			 const char *keys, const char *offer)
+bool hf_takeover_prepare(const struct hf_context *c, const char *config, const char *keys,
+			 const char *offer)
 {
 	const char *marker = HF_SHADOW_MODE_FILE(c->instance);
 	int err;
@@ -65,7 +65,7 @@ bool hf_takeover_prepare(const struct hf_context *c, const char *config, bool is
 	signal(SIGTERM, on_signal);
 	signal(SIGHUP, on_signal);
 	signal(SIGPIPE, on_signal);
-	if (hf_host_set_up(c, config, is_private, keys))
+	if (hf_host_set_up(c, config, keys))
 		return true;
 	unlink(marker);
 	return false;

@@ -27,8 +27,8 @@
 /* Like hf_host_set_up(), but the node starts in shadow mode (lib/system/shadow_mode.h), in which
  * keepalived keeps the traffic. `offer`, the summary of keepalived.conf for the second server, is
  * stored in that mode's marker file. */
-bool hf_takeover_prepare(const struct hf_context *context, const char *config, bool is_private,
-			 const char *keys, const char *offer);
+bool hf_takeover_prepare(const struct hf_context *context, const char *config, const char *keys,
+			 const char *offer);
 
 /* Moves the VIPs from keepalived to the nodes, and disables keepalived. First waits up to `seconds`
  * for the other server to join. Returns false if a step fails. */

@@ -20,6 +20,7 @@
 #include "lib/base/log.h"
 #include "lib/base/mix.h"
 #include "lib/base/text_file.h"
+#include "lib/config/file_access.h"
 
 #define REJECTED_FILE "rejected"
 #define POLL_MS	      500
@@ -105,6 +106,7 @@ void hf_file_watch_tick(struct hf_file_watch *w, struct hf_ms now)
 		 1;
 	if (digest == w->stat_digest)
 		return;
+	hf_config_file_protect(w->lbnode->config_path); /* an editor may have replaced it */
 	w->stat_digest = digest;
 	w->read_result = w->file;
 	w->is_reading = true;
@@ -114,6 +116,7 @@ void hf_file_watch_tick(struct hf_file_watch *w, struct hf_ms now)
 /* The file has just been loaded, so the result of a read that is still in progress is stale. */
 void hf_file_watch_on_loaded(struct hf_file_watch *w, const struct hf_text_digest *running)
 {
+	hf_config_file_protect(w->lbnode->config_path);
 	w->file = *running;
 	w->stat_digest = 0;
 	w->is_read_stale = w->is_reading;

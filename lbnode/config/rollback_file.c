@@ -21,8 +21,8 @@
 #include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
-#include "lib/base/replace_file.h"
 #include "lib/base/text_file.h"
+#include "lib/config/file_access.h"
 
 /* A state file that exists while a change is unconfirmed, and makes a restart of lbnode roll back.
  * It holds the timeout in seconds, followed by HAS_DRAFT_LINE if .FILE.rollback was written. */
@@ -80,7 +80,7 @@ static void set_write_error(struct hf_rollback_file_job *job, const char *locati
 static void write_files(struct hf_rollback_file_job *job, const char *suffix,
 			const char *marker_name, struct paths *p)
 {
-	const struct hf_new_file file = { job->text, job->length, .mode = 0644 };
+	const struct hf_new_file file = hf_config_new_file(job->text, job->length);
 	int err = find_paths(job->config_path, suffix, p)
 			  ?: hf_write_temp_file(p->file, p->draft, &file);
 	const char *marker_text = HF_FORMAT("%u%s", job->confirm_s, err ? "\n" : HAS_DRAFT_LINE);
@@ -162,7 +162,7 @@ static int report_failure(const char *config_path, int err)
 
 static int write_draft(const struct hf_restore_request *request, const struct paths *p)
 {
-	const struct hf_new_file file = { request->text, request->length, .mode = 0644 };
+	const struct hf_new_file file = hf_config_new_file(request->text, request->length);
 	int err;
 
 	if (!request->text) {

@@ -22,6 +22,7 @@
 #include "lib/base/array.h"
 #include "lib/base/replace_file.h"
 #include "lib/config/base_comment.h"
+#include "lib/config/file_access.h"
 #include "lib/config/sections.h"
 
 #define CONFLICT_ERROR "another `lbctl apply` has interfered; try again"
@@ -101,6 +102,13 @@ static bool would_lose_edits(const struct hf_staging *s, const struct hf_config 
 	       !hf_shared_digest_equal(digest.shared, running->shared);
 }
 
+static int write_next_file(const struct hf_staging *s, const char *text, size_t length)
+{
+	const struct hf_new_file file = hf_config_new_file(text, length);
+
+	return hf_write_temp_file(s->path, s->next_path, &file);
+}
+
 /* Writes FILE.next, and loads it for the dry run. */
 int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,
 		    const struct hf_config **config, struct hf_config_error *error)
@@ -119,10 +127,7 @@ int hf_staging_load(struct hf_staging *s, const struct hf_text_digest *running,
 		hf_sections_write(out, on_disk->text, on_disk->text_length, HF_SECTIONS_OWN);
 		hf_sections_write(out, s->text, s->length, HF_SECTIONS_BASE | HF_SECTIONS_SHARED);
 	}
-	err = out && fclose(out) == 0
-		      ? hf_write_temp_file(s->path, s->next_path,
-					   &(struct hf_new_file){ text, length, .mode = 0644 })
-		      : -ENOMEM;
+	err = out && fclose(out) == 0 ? write_next_file(s, text, length) : -ENOMEM;
 	free(text);
 	hf_config_free(on_disk);
 	if (!err)

@@ -15,7 +15,7 @@ struct hf_new_file {
 	 * mode stay. */
 	mode_t mode;
 	gid_t group; /* 0: the group of this process */
-	/* The file is generated, and no user edits it. Then `mode` and `group` apply even to an
+	/* The program decides who may read the file. Then `mode` and `group` apply even to an
 	 * existing file, and a symbolic link is replaced instead of followed. */
 	bool is_generated;
 	bool is_volatile; /* the file need not survive a power cut, so it is not synced */

@@ -9,6 +9,9 @@
 /* This group reads the cluster key. syncd's user is its only member. */
 #define HF_GROUP_KEY "holdfast-key"
 
+/* This group reads the configuration file. The users of syncd and lbbgp are its only members. */
+#define HF_GROUP_CONFIG "holdfast-config"
+
 #define HF_GROUPS_MAX 256 /* maximum number of groups of one process */
 
 #endif
