@@ -8,6 +8,17 @@
         stdin: "{{ lookup('template', 'holdfast.yaml.j2') }}"
       check_mode: false
       changed_when: false
+      no_log: true # else the machine's journal gets the text
+
+    - name: Look for secrets in the present file
+      ansible.builtin.command: {argv: [grep, -qsE, "{{ _holdfast_secret }}", /etc/holdfast/holdfast.yaml]}
+      check_mode: false
+      changed_when: false
+      failed_when: false
+      register: _holdfast_had_secret
+
+    - name: Look for the group that reads it
+      ansible.builtin.getent: {database: group, key: holdfast-config, fail_key: false}
 
     - name: Write the cluster key
       ansible.builtin.copy:
@@ -26,8 +37,12 @@
       ansible.builtin.template:
         src: holdfast.yaml.j2
         dest: /etc/holdfast/holdfast.yaml
-        mode: "0644"
+        owner: root
+        # Until upgrade.yml has run, the package may lack that group. Its daemons are all in the other.
+        group: "{{ 'holdfast-config' if ansible_facts.getent_group['holdfast-config'] else 'holdfast' }}"
+        mode: "0640"
         backup: true
+      diff: "{{ ansible_diff_mode and _holdfast_had_secret.rc != 0 and _holdfast_yaml | to_yaml is not search(_holdfast_secret) }}"
       register: _holdfast_written
 
     - name: Start programs that do not run

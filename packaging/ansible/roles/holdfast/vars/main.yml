@@ -7,6 +7,8 @@ _holdfast_vips: "{{ holdfast_config.services | default([]) | map(attribute='addr
 _holdfast_yaml: >-
     {{ holdfast_config | combine({'node': {'name': inventory_hostname} | combine(holdfast_node)},
                                  {'bgp': {'local_as': holdfast_local_as}} if holdfast_local_as else {}, recursive=true) }}
+# A text that matches may have a check's password, so --diff does not show it.
+_holdfast_secret: 'send|command|[?]|path.*@'
 # Where the tunnels of all nodes come from.
 _holdfast_tunnels: >-
     {{ groups['holdfast_nodes'] | map('extract', hostvars) | selectattr('holdfast_node', 'defined') |
