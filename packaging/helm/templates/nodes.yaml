@@ -1,10 +1,16 @@
 {{- if or .Values.nodes.enabled .Values.detach }}
+{{- /* Only the checks of pools can have passwords. */}}
+{{- $isSecret := .Values.nodes.config.pools }}
 apiVersion: v1
-kind: ConfigMap
+kind: {{ if $isSecret }}Secret{{ else }}ConfigMap{{ end }}
 metadata:
   name: {{ .Release.Name }}
 data:
+  {{- if $isSecret }}
+  holdfast.json: {{ include "holdfast.config" . | b64enc }}
+  {{- else }}
   holdfast.json: | {{- include "holdfast.config" . | nindent 4 }}
+  {{- end }}
 ---
 # Its name is the nodes' seed. A node becomes ready only after it has found the others.
 apiVersion: v1
@@ -122,7 +128,11 @@ spec:
       volumes:
         {{- include "holdfast.sharedVolumes" . | nindent 8 }}
         - {name: report, hostPath: {path: /run/holdfast/feed, type: DirectoryOrCreate}}
+        {{- if $isSecret }}
+        - {name: chart, secret: {secretName: {{ .Release.Name }}, defaultMode: 0400}}
+        {{- else }}
         - {name: chart, configMap: {name: {{ .Release.Name }}}}
+        {{- end }}
         - name: key
           secret:
             secretName: {{ .Values.nodes.keySecret | default (print .Release.Name "-key") }}
