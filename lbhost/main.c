@@ -352,9 +352,9 @@ static const struct hf_program_option own_options[] = {
 	{ .name = "nodes", .argument = "PREFIX", .help = "Alias of --allow", .parse = parse_node },
 	{ .name = "vip",
 	  .argument = "PREFIX",
-	  .help = "Accept packets in tunnels for this prefix, or FIRST-LAST (default: all "
-		  "addresses of this host "
-		  "except the tunnels' own destination); may be repeated",
+	  .help = "Accept packets in tunnels for this prefix, or FIRST-LAST (default: the "
+		  "addresses of this host that look like VIPs, such as those of the loopback "
+		  "device); may be repeated",
 	  .parse = parse_vip },
 	{ .name = "backend",
 	  .argument = "PREFIX",

@@ -4,6 +4,7 @@
 #include <net/if.h>
 #include <netinet/in.h>
 #include <netinet/tcp.h>
+#include <string.h>
 
 #include "lib/base/cleanup.h"
 #include "lib/kernel/subnet.h"
@@ -13,6 +14,46 @@ bool hf_vip_read(const struct ifaddrs *a, struct hf_address *vip)
 {
 	return (a->ifa_flags & IFF_LOOPBACK) && hf_address_from_sockaddr(a->ifa_addr, vip) &&
 	       hf_address_is_routable(vip);
+}
+
+/* An IPv4 address may have a label in place of its interface's name, such as eth0:1. */
+static bool is_on(const struct ifaddrs *a, const char *interface)
+{
+	const size_t length = strcspn(a->ifa_name, ":");
+
+	return strncmp(a->ifa_name, interface, length) == 0 && !interface[length];
+}
+
+static bool shares_subnet(const struct ifaddrs *list, const struct ifaddrs *a,
+			  const char *interface)
+{
+	struct hf_address address, other;
+	struct hf_prefix subnet, other_subnet;
+
+	if (!is_on(a, interface) || !hf_subnet_read(a, &address, &subnet))
+		return false;
+	for (const struct ifaddrs *b = list; b; b = b->ifa_next)
+		if (b != a && is_on(b, interface) && hf_subnet_read(b, &other, &other_subnet) &&
+		    hf_prefix_equal(&subnet, &other_subnet))
+			return true;
+	return false;
+}
+
+enum hf_host_address_kind hf_address_kind(const struct ifaddrs *list,
+					  const struct hf_address *address,
+					  const char *const *interfaces, uint32_t interface_count)
+{
+	bool may_be_vip = false;
+
+	for (const struct ifaddrs *a = list; (a = hf_ifaddr_find(a, address)); a = a->ifa_next) {
+		if (a->ifa_flags & IFF_LOOPBACK)
+			return HF_HOST_ON_LOOPBACK;
+		may_be_vip |= hf_interface_is_dummy(a->ifa_flags) ||
+			      (hf_ifaddr_has_no_subnet(a) && !(a->ifa_flags & IFF_POINTOPOINT));
+		for (uint32_t i = 0; i < interface_count && !may_be_vip; i++)
+			may_be_vip = shares_subnet(list, a, interfaces[i]);
+	}
+	return may_be_vip ? HF_HOST_MAYBE_VIP : HF_HOST_OWN;
 }
 
 const struct hf_address *hf_vips_default_client(uint32_t family)

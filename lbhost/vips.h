@@ -46,6 +46,13 @@ static inline struct hf_host_prefix hf_key_of_prefix(const struct hf_prefix *pre
 /* Whether an entry of getifaddrs() is a VIP. Writes its address to *vip. */
 bool hf_vip_read(const struct ifaddrs *entry, struct hf_address *vip);
 
+/* Classifies an address of `list`, from getifaddrs(). One may be a VIP if it is on a dummy device,
+ * has no subnet, or shares its subnet with another address of an interface that tunnels come by.
+ * The only address of a subnet is the host's own, and so is that of a point-to-point link. */
+enum hf_host_address_kind hf_address_kind(const struct ifaddrs *list,
+					  const struct hf_address *address,
+					  const char *const *interfaces, uint32_t interface_count);
+
 /* Returns an address that stands for any client, to look up the route to clients. It is a reserved
  * address, so only a default route matches it. */
 const struct hf_address *hf_vips_default_client(uint32_t family);

@@ -193,19 +193,19 @@ HF_INLINE bool hf_has_valid_source(const struct hf_packet *inner)
 
 /* Whether the inner packet's destination is a VIP. The test keeps a sender that forges a node's
  * address from reaching 127.0.0.1, or hosts behind this one. With --vip, the VIPs are those listed.
- * Without it, every address of this host counts or, if `strict`, every address on the loopback
- * device. */
+ * Without it, the addresses on the loopback device count and, unless `strict`, others that may be
+ * VIPs. */
 HF_INLINE bool hf_is_for_vip(const struct hf_packet *inner, bool strict)
 {
 	struct hf_host_address key = hf_host_address(inner->destination, inner->family);
-	const __u8 *device;
+	const __u8 *kind;
 
 	if (!hf_is_host_address(inner->destination, inner->family))
 		return false;
 	if (has_vip_list)
 		return hf_is_allowed(HF_HOST_VIP, inner->destination, inner->family);
-	device = bpf_map_lookup_elem(&local_addresses, &key);
-	return device && (!strict || *device == HF_HOST_ON_LOOPBACK);
+	kind = bpf_map_lookup_elem(&local_addresses, &key);
+	return kind && *kind >= (strict ? HF_HOST_ON_LOOPBACK : HF_HOST_MAYBE_VIP);
 }
 
 /* Whether the tunnel's inner packet is for a VIP. The tunnel's own destination never counts as a

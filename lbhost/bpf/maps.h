@@ -12,7 +12,7 @@
 const volatile __u16 gue_port = HF_GUE_PORT; /* in host byte order */
 const volatile __u16 tunnel_mtu;	     /* 0: use the interface's MTU */
 
-const volatile bool has_vip_list; /* --vip is given; else any address of this host may be a VIP */
+const volatile bool has_vip_list; /* --vip is given; else `local_addresses` says what is a VIP */
 /* Whether --backend is given. It limits the hosts to which packets of unknown connections may be
  * forwarded; without it, a node can name any host. */
 const volatile bool has_backend_list;
@@ -38,8 +38,8 @@ struct {
 	__type(value, __u8);
 } allowed SEC(".maps");
 
-/* The host's own addresses, each with an enum hf_host_device. Tunnel packets to other addresses are
- * passed to the kernel unchanged. */
+/* The host's own addresses, each with an enum hf_host_address_kind. Tunnel packets to other
+ * addresses are passed to the kernel unchanged. */
 HF_KEYED_MAP(HASH, struct hf_host_address, __u8, HF_HOST_ADDRESSES_MAX)
 local_addresses SEC(".maps");
 

@@ -48,9 +48,9 @@ enum hf_host_role {
 	HF_HOST_ROLES,
 };
 
-/* The kind of device that has a local address. Without --vip, the addresses on the loopback device
- * are the VIPs. */
-enum hf_host_device { HF_HOST_ON_OTHER = 1, HF_HOST_ON_LOOPBACK };
+/* What a local address is to this host. Without --vip, tunnels may reach the last two kinds
+ * (hf_address_kind()). */
+enum hf_host_address_kind { HF_HOST_OWN = 1, HF_HOST_MAYBE_VIP, HF_HOST_ON_LOOPBACK };
 
 struct hf_host_prefix {
 	__u32 length; /* prefix length in bits, plus 32 for the `family` field before the address */

@@ -310,7 +310,7 @@ int hf_host_refresh_addresses(struct hf_host *host)
 	struct hf_host_address key;
 	struct hf_address address;
 	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
-	uint8_t device;
+	uint8_t kind;
 
 	if (getifaddrs(&list) < 0) {
 		hf_error("can't list the host's addresses: %s", strerror(errno));
@@ -320,14 +320,27 @@ int hf_host_refresh_addresses(struct hf_host *host)
 		if (!hf_address_from_sockaddr(a->ifa_addr, &address))
 			continue;
 		key = hf_key_of_address(&address);
-		device = a->ifa_flags & IFF_LOOPBACK ? HF_HOST_ON_LOOPBACK : HF_HOST_ON_OTHER;
-		err = bpf_map_update_elem(map, &key, &device, BPF_ANY);
+		kind = hf_address_kind(list, &address, host->settings->interface,
+				       host->settings->interface_count);
+		err = bpf_map_update_elem(map, &key, &kind, BPF_ANY);
 	}
 	if (err)
 		hf_error("can't note the host's addresses: %s", strerror(-err));
 	else
 		remove_stale_addresses(map, list);
 	return err;
+}
+
+bool hf_host_refuses_vip(const struct hf_host *host, const struct hf_address *vip)
+{
+	const struct hf_host_address key = hf_key_of_address(vip);
+	uint8_t kind;
+
+	if (host->settings->allowed_count[HF_HOST_VIP])
+		return !hf_host_allows(host->settings, HF_HOST_VIP, vip);
+	return bpf_map_lookup_elem(bpf_map__fd(host->bpf->maps.local_addresses), &key, &kind) ==
+		       0 &&
+	       kind == HF_HOST_OWN;
 }
 
 /* Pins in bpffs the maps that `lbhost --stats` and `--doctor` read. Also pins the main program,

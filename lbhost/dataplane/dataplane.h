@@ -126,6 +126,8 @@ void hf_host_close(struct hf_host *host);
 
 /* Copies the addresses that the host has now into the programs' map. */
 int hf_host_refresh_addresses(struct hf_host *host);
+/* Whether tunnels can't reach the address until a --vip names it. */
+bool hf_host_refuses_vip(const struct hf_host *host, const struct hf_address *vip);
 
 int hf_host_attach(struct hf_host *host);
 /* Attaches programs again if they were detached, their bpffs pins deleted, or their interface

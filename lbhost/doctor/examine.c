@@ -248,8 +248,7 @@ static void check_allowed(struct examination *e)
 	add_finding(e, GOOD, "--allow", "", "these nodes may send: %s", text);
 	list_allowed(e, HF_HOST_VIP, text, sizeof(text));
 	add_finding(e, GOOD, "--vip", "", "to %s",
-		    e->has_vip_list ? text
-				    : "any address of this host but the one that tunnels go to");
+		    e->has_vip_list ? text : "the addresses of this host that look like VIPs");
 	list_allowed(e, HF_HOST_BACKEND, text, sizeof(text));
 	if (text[0])
 		add_finding(e, GOOD, "--backend", "", "last chances may go to %s", text);

@@ -105,15 +105,12 @@ static void on_report_tick(uv_timer_t *timer)
 		start_queue_scan(r, now);
 }
 
-static uint16_t find_obstacles(const struct hf_host_settings *settings,
-			       const struct hf_service_report *s)
+static uint16_t find_obstacles(const struct hf_host *host, const struct hf_service_report *s)
 {
-	const bool is_in_vip_list = !settings->allowed_count[HF_HOST_VIP] ||
-				    hf_host_allows(settings, HF_HOST_VIP, &s->key.vip);
-	const uint16_t found = is_in_vip_list ? 0 : HF_VIP_NOT_IN_OPTIONS;
+	const uint16_t found = hf_host_refuses_vip(host, &s->key.vip) ? HF_VIP_NOT_IN_OPTIONS : 0;
 	struct hf_next_hop hop;
 
-	if (settings->vips_are_translated)
+	if (host->settings->vips_are_translated)
 		return found;
 	if (!hf_next_hop_is_local(&s->key.vip))
 		return found | HF_VIP_NOT_LOCAL;
@@ -139,7 +136,7 @@ static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 	if (r->report.count == HF_REPORT_SERVICES_MAX || hf_report_find(&r->report, &s->report.key))
 		return;
 	hf_results_set_obstacles(s, HF_VIP_NOT_IN_OPTIONS | HF_VIP_NOT_LOCAL | HF_NO_ROUTE,
-				 find_obstacles(r->host->settings, &s->report), hf_now());
+				 find_obstacles(r->host, &s->report), hf_now());
 	*added = s->report;
 	r->report.count++;
 	if (needs_firewall_rules(added) &&

@@ -298,8 +298,8 @@ static void a_cluster_of_one_node_follows_it_without_returns(void **state)
 /* Backends a and b return packets. So does c, but its first probe has not come back yet. */
 static void await_probe_of_c(void)
 {
-	host_add_local("192.0.2.102", HF_HOST_ON_OTHER);
-	host_add_local("192.0.2.103", HF_HOST_ON_OTHER);
+	host_add_local("192.0.2.102", HF_HOST_OWN);
+	host_add_local("192.0.2.103", HF_HOST_OWN);
 	start_lbhosts();
 	harness_set_host(&h, 3, false, false);
 	harness_fill_slots(&h, (struct hf_slot){ .backend = 1 });

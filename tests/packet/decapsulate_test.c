@@ -246,14 +246,24 @@ static void a_vip_may_be_on_any_device(void **state)
 	struct frame inner, f;
 
 	(void)state;
-	host_add_local("203.0.113.11", HF_HOST_ON_OTHER);
-	host_add_local("2001:db8:cafe::11", HF_HOST_ON_OTHER);
+	host_add_local("203.0.113.11", HF_HOST_MAYBE_VIP);
+	host_add_local("2001:db8:cafe::11", HF_HOST_MAYBE_VIP);
 	frame_flow(&inner, IPPROTO_TCP, CLIENT4, 5, "203.0.113.11", 80, HF_TCP_SYN, 0);
 	host_ipip(&f, &inner, NODE4, BACKEND4);
 	host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_IPIP);
 	frame_flow(&inner, IPPROTO_TCP, CLIENT6, 5, "2001:db8:cafe::11", 80, HF_TCP_SYN, 0);
 	host_gue(&f, &inner, NODE4, BACKEND4, 0);
 	host_unwraps(&f, &inner, HF_HOST_DECAPSULATED_GUE);
+}
+
+static void tunnels_reach_no_address_of_the_host_itself(void **state)
+{
+	struct frame inner, f;
+
+	(void)state;
+	frame_flow(&inner, IPPROTO_TCP, CLIENT6, 5, BACKEND6, 22, HF_TCP_SYN, 0);
+	host_gue(&f, &inner, NODE4, BACKEND4, 0);
+	host_refuses(&f, HF_HOST_DROP_VIP);
 }
 
 /* Whom no client is: this host itself, by its own address or the VIP ("land"), and nobody. */
@@ -431,6 +441,7 @@ int main(void)
 		cmocka_unit_test(what_is_no_vip_is_not_reached),
 		cmocka_unit_test(tunnels_of_others_are_left_alone),
 		cmocka_unit_test(a_vip_may_be_on_any_device),
+		cmocka_unit_test(tunnels_reach_no_address_of_the_host_itself),
 		cmocka_unit_test(all_combinations),
 		cmocka_unit_test(a_search_for_a_missing_vip_is_returned),
 		cmocka_unit_test(the_kernels_tunnels_are_not_returned),

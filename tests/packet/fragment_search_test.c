@@ -65,7 +65,7 @@ static int begin(void **state)
 	harness_settle(&h);
 	harness_fill_slots(&h, (struct hf_slot){ .backend = A, .home = A, .previous = B });
 	for (int id = A; id <= C; id++) {
-		host_add_local(HF_FORMAT("192.0.2.%d", id), HF_HOST_ON_OTHER);
+		host_add_local(HF_FORMAT("192.0.2.%d", id), HF_HOST_OWN);
 		h.bpf->bss->returning_backends.backend[id] = id;
 	}
 	h.bpf->bss->returning_backends.of_pool[0] = (union hf_span){ .first = A, .count = C };

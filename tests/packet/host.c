@@ -44,10 +44,10 @@ static void allow(const char *text, uint32_t length)
 		0);
 }
 
-void host_add_local(const char *text, enum hf_host_device device)
+void host_add_local(const char *text, enum hf_host_address_kind kind)
 {
 	struct hf_host_address key = address_of(text);
-	uint8_t value = device;
+	uint8_t value = kind;
 
 	assert_int_equal(bpf_map__update_elem(host_programs->maps.local_addresses, &key,
 					      sizeof(key), &value, 1, 0),
@@ -111,8 +111,8 @@ int host_begin(void **state)
 		map_ports();
 	allow("198.51.100.16", 28);
 	allow("2001:db8:1b:1::", 64);
-	host_add_local(BACKEND4, HF_HOST_ON_OTHER);
-	host_add_local(BACKEND6, HF_HOST_ON_OTHER);
+	host_add_local(BACKEND4, HF_HOST_OWN);
+	host_add_local(BACKEND6, HF_HOST_OWN);
 	host_add_local(VIP4, HF_HOST_ON_LOOPBACK);
 	host_add_local(VIP6, HF_HOST_ON_LOOPBACK);
 	return 0;

@@ -38,7 +38,7 @@ int host_end(void **state);
 void host_make_namespace(void);
 
 /* Has the programs know an address as one of this host's. */
-void host_add_local(const char *text, enum hf_host_device device);
+void host_add_local(const char *text, enum hf_host_address_kind kind);
 
 uint64_t host_counter(enum hf_host_counter which);
 

@@ -10,6 +10,8 @@
 #include <sys/stat.h>
 
 #include "lbhost/setup/setup.h"
+#include "lbhost/vips.h"
+#include "lib/base/cleanup.h"
 #include "lib/daemon/preflight.h"
 #include "lib/kernel/ipv4_setting.h"
 #include "lib/kernel/next_hop.h"
@@ -156,6 +158,37 @@ static void vips_that_cut_the_host_off_are_refused(void **state)
 	assert_int_equal(hf_setup_check(&settings), -EINVAL); /* its nodes */
 }
 
+static enum hf_host_address_kind kind_of(const char *text)
+{
+	HF_AUTO_FREEIFADDRS struct ifaddrs *list = NULL;
+	struct hf_address address;
+
+	assert_int_equal(getifaddrs(&list) || hf_address_parse(text, &address), 0);
+	return hf_address_kind(list, &address, settings.interface, settings.interface_count);
+}
+
+static void vips_are_told_from_the_hosts_own_addresses(void **state)
+{
+	(void)state;
+	assert_int_equal(system("ip link add private type veth peer name dummy && "
+				"ip link set dummy arp off && ip -batch - <<END\n"
+				"address add 10.1.0.1/24 dev private\n"
+				"address add 10.1.0.2/24 dev private\n"
+				"address add 10.2.0.1/24 dev eth0\n"
+				"address add 198.51.100.1/32 dev lo\n"
+				"address add 198.51.100.2/32 dev private\n"
+				"address add 198.51.100.3/24 dev dummy\n"
+				"address add 192.0.2.100/24 dev eth0 label eth0:1\nEND"),
+			 0);
+	assert_int_equal(kind_of("10.1.0.1"), HF_HOST_OWN);
+	assert_int_equal(kind_of("10.2.0.1"), HF_HOST_OWN);
+	assert_int_equal(kind_of("2001:db8:be::21"), HF_HOST_OWN);
+	assert_int_equal(kind_of("198.51.100.1"), HF_HOST_ON_LOOPBACK);
+	assert_int_equal(kind_of("198.51.100.2"), HF_HOST_MAYBE_VIP);
+	assert_int_equal(kind_of("198.51.100.3"), HF_HOST_MAYBE_VIP);
+	assert_int_equal(kind_of("192.0.2.100"), HF_HOST_MAYBE_VIP);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -164,6 +197,7 @@ int main(void)
 		cmocka_unit_test(a_route_to_a_vip_hides_nothing),
 		cmocka_unit_test(what_was_there_before_stays),
 		cmocka_unit_test(vips_that_cut_the_host_off_are_refused),
+		cmocka_unit_test(vips_are_told_from_the_hosts_own_addresses),
 	};
 
 	return cmocka_run_group_tests(tests, make_host, NULL);

@@ -40,10 +40,10 @@ static int begin(void **state)
 {
 	harness_open(&h, *state, HF_BUCKETS_MIN);
 	harness_settle(&h);
-	host_add_local("192.0.2.1", HF_HOST_ON_OTHER);
-	host_add_local("2001:db8::2", HF_HOST_ON_OTHER);
-	host_add_local("192.0.2.3", HF_HOST_ON_OTHER);
-	host_add_local("2001:db8::4", HF_HOST_ON_OTHER);
+	host_add_local("192.0.2.1", HF_HOST_OWN);
+	host_add_local("2001:db8::2", HF_HOST_OWN);
+	host_add_local("192.0.2.3", HF_HOST_OWN);
+	host_add_local("2001:db8::4", HF_HOST_OWN);
 	host_client_packet(&ack, 4, HF_TCP_ACK);
 	return 0;
 }

@@ -121,8 +121,8 @@ int talk_begin_unasked(void **state)
 	talk.sharing = (struct hf_sharing){ talk.node.flows,   marks,	talk.counters,
 					    talk.node.buckets, &output, .context = NULL };
 	talk.sharing.can_export = true;
-	host_add_local(B, HF_HOST_ON_OTHER);
-	host_add_local(C, HF_HOST_ON_OTHER);
+	host_add_local(B, HF_HOST_OWN);
+	host_add_local(C, HF_HOST_OWN);
 	host_ring = ring_buffer__new(bpf_map__fd(host_programs->maps.claims), on_said, NULL, NULL);
 	node_ring = ring_buffer__new(bpf_map__fd(talk.node.bpf->maps.claims), on_heard, NULL, NULL);
 	assert_true(marks && host_ring && node_ring);
