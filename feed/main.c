@@ -6,6 +6,8 @@
 
 #include "feed/daemon.h"
 #include "lib/base/format.h"
+#include "lib/base/log.h"
+#include "lib/config/address_grant.h"
 #include "lib/daemon/command_line.h"
 
 #define ACCOUNT "/var/run/secrets/kubernetes.io/serviceaccount/"
@@ -163,6 +165,26 @@ static void check_settings(void *context, struct argp_state *state)
 		argp_error(state, "--tag needs --consul");
 }
 
+static int grant_addresses(void *context, const struct hf_daemon_options *options)
+{
+	const struct hf_feed_settings *s = context;
+	struct hf_address_range ranges[HF_RANGES_MAX];
+	const struct hf_address_grant grant = { ranges, s->controller.ranges.count };
+	int err;
+
+	(void)options;
+	if (!grant.count || !s->file)
+		return 0;
+	for (uint32_t i = 0; i < grant.count; i++)
+		ranges[i] = s->controller.ranges.range[i].addresses;
+	err = hf_address_grant_write(s->file, &grant);
+	if (err)
+		hf_warning("can't tell lbnode the addresses of %s: %s; name them in "
+			   "service_file_limits",
+			   s->file, strerror(-err));
+	return err;
+}
+
 static int run_feed(void *context, const struct hf_daemon_options *options)
 {
 	struct hf_feed_settings *s = context;
@@ -176,6 +198,8 @@ static int run_feed(void *context, const struct hf_daemon_options *options)
 	c->prefix = strcmp(s->instance, "default") != 0 ? s->instance : NULL;
 	gethostname(host, sizeof(host) - 1);
 	snprintf(c->identity, sizeof(c->identity), "%s_%08x", host, randombytes_random());
+	if (!geteuid())
+		grant_addresses(s, options);
 	return hf_feed_run(s, options->user);
 }
 
@@ -286,6 +310,9 @@ static const struct hf_program_option own_options[] = {
 	  .argument = "NAME",
 	  .help = "Lease whose holder gives out addresses (default: holdfast)",
 	  .text = &settings.controller.lease },
+	{ .name = "grant",
+	  .help = "Limit the file to these addresses on this node, as a start as root also does",
+	  .action = grant_addresses },
 	{ .name = NULL },
 };
 

@@ -361,6 +361,7 @@ add_library(lbnode_config STATIC
     config/changes.c
     config/file_progress.c
     config/file_watch.c
+    config/first_grants.c
     config/watched_files.c
     config/journal_file.c
     config/lbctl_process.c

@@ -23,6 +23,7 @@ add_library(holdfast STATIC
     cluster/record.c
     cluster/speakers.c
     cluster/stamp.c
+    config/address_grant.c
     config/base_comment.c
     config/budget.c
     config/certificate.c

@@ -55,3 +55,13 @@ stop_agent s1
 start_daemon s1 lbnode "$BIN/lbnode/lbnode" --instance s1 --config $RUN/s1.yaml
 expect_within 30 "outside its unit, too, lbnode reaches syncd" has s1 nodes '.nodes[] | select(.local).lbnode.sharing'
 expect "a node that is down keeps its addresses" serves_only s1 '"192.0.2.103"'
+
+# From here on, another user than root writes the file.
+chown nobody $FILE
+expect_within 10 "its present addresses become its limit" says s1 lbnode "limited to its present addresses"
+write_file c 192.0.2.103 192.0.2.104
+expect_within 10 "so it can take no other" says s1 lbnode "192.0.2.104 is not among"
+expect "but those stay served" serves_only s1 '"192.0.2.103"'
+"$BIN/feed/holdfast-feed" --grant --file $FILE --addresses 192.0.2.104-192.0.2.110
+write_file c 192.0.2.103 192.0.2.104
+expect_within 10 "a feed's addresses replace that limit" serves_only s1 '"192.0.2.104"'

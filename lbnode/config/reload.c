@@ -19,6 +19,7 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/config/first_grants.h"
 #include "lbnode/config/watched_files.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
@@ -225,8 +226,10 @@ static void finish_change(struct hf_reload *r, int err)
 
 	hf_planner_discard_preview(r->deps.planner);
 	r->files_loaded_at = hf_now();
-	if (!err)
+	if (!err) {
 		log_faults(lbnode->config);
+		hf_first_grants_write(lbnode->config);
+	}
 	if (r->is_reloading) {
 		finish_reload(r, err);
 	} else if (err) {
@@ -432,6 +435,7 @@ static void on_poll_timer(uv_timer_t *timer)
 
 int hf_reload_start(struct hf_reload *r)
 {
+	hf_first_grants_write(r->deps.lbnode->config);
 	uv_timer_init(r->deps.lbnode->loop, &r->timer);
 	r->timer.data = r->work.data = r;
 	return uv_timer_start(&r->timer, on_poll_timer, POLL_INTERVAL_MS, POLL_INTERVAL_MS);

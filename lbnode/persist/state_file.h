@@ -15,7 +15,7 @@
 #include <stddef.h>
 #include <stdint.h>
 
-#define HF_STATE_DIRECTORY "/var/lib/holdfast"
+#include "lib/system/instance.h"
 
 /* Starts the writer thread. Saves from before this call stay queued until then. Call this once per
  * process, after privileges are dropped, since the thread inherits its caller's privileges. */

@@ -389,7 +389,7 @@ struct hf_config_file_limit {
 	char *const *addresses; /* the allowed addresses, as written in the file */
 	/* `addresses`, parsed: the file's VIPs must be in one of these ranges. */
 	struct hf_address_range *ranges;
-	uint32_t range_count; /* 0: VIPs can be anywhere */
+	uint32_t range_count; /* 0: the file's grant counts (address_grant.h) */
 	uint32_t slots;	      /* maximum slots in all of the file's pools; 0: the default */
 };
 
@@ -411,7 +411,8 @@ struct hf_config_learned {
 	/* Contents of each watched file; NULL: not known. */
 	char *texts[HF_CONFIG_WATCHED_FILES_MAX];
 	size_t lengths[HF_CONFIG_WATCHED_FILES_MAX];
-	struct hf_config_error client_fault; /* the last error in a file of clients */
+	bool is_unlimited[HF_CONFIG_FILES_MAX]; /* the service file may use any free address */
+	struct hf_config_error client_fault;	/* the last error in a file of clients */
 	struct hf_config_reserved *reserved;
 	/* The Maglev tables that the node already holds (budget.h). Set only while service files
 	 * are merged, otherwise NULL. */

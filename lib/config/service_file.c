@@ -7,13 +7,15 @@
 #include <string.h>
 #include <sys/param.h>
 
+#include "lib/config/address_grant.h"
 #include "lib/config/budget.h"
 #include "lib/config/internal.h"
 #include "lib/config/sorting.h"
 
 struct file_merge {
 	struct hf_config *config;
-	const struct hf_config_file_limit *limit; /* this file's limits; NULL: it has none */
+	struct hf_address_grant grant; /* the VIPs that the file may use, if `is_limited` */
+	bool is_limited;
 	struct hf_table_budget budget;
 	uint32_t file;	     /* the file's number, from 1 on */
 	uint32_t first_pool; /* index of this file's first pool */
@@ -127,12 +129,12 @@ static bool is_reserved(const struct hf_config *c, const struct hf_address *vip)
 	return false;
 }
 
-static bool is_within_limit(const struct hf_config_file_limit *limit, const struct hf_address *vip)
+static bool is_within_limit(const struct file_merge *l, const struct hf_address *vip)
 {
-	for (uint32_t i = 0; limit && i < limit->range_count; i++)
-		if (hf_address_range_has(&limit->ranges[i], vip))
+	for (uint32_t i = 0; i < l->grant.count; i++)
+		if (hf_address_range_has(&l->grant.ranges[i], vip))
 			return true;
-	return !limit || !limit->range_count;
+	return !l->is_limited;
 }
 
 static bool is_host_or_hop(const struct file_merge *l, const struct hf_address *vip)
@@ -164,10 +166,10 @@ static int validate_no_conflicts(const struct file_merge *l, const struct hf_yam
 	if (is_host_or_hop(l, &s->vips.address))
 		return hf_config_fault(w, "address", "%s belongs to a backend, node or next hop",
 				       hf_yaml_get_text(w, "address"));
-	if (!is_within_limit(l->limit, &s->vips.address))
+	if (!is_within_limit(l, &s->vips.address))
 		return hf_config_fault(
 			w, "address",
-			"%s is not among this file's addresses in service_file_limits",
+			"%s is not among this file's addresses; name them in service_file_limits",
 			hf_yaml_get_text(w, "address"));
 	for (const struct hf_config_service *o = c->services; o < c->services + c->service_count;
 	     o++)
@@ -242,11 +244,16 @@ static int merge_entries(struct hf_config *c, uint32_t file, const struct hf_yam
 			 const struct hf_yaml_node *services)
 {
 	const struct hf_config_file_limit *limit = hf_config_find_file_limit(c, pools->file->path);
-	struct file_merge l = { c, limit, hf_table_budget_for_file(c, file, limit, pools->count),
-				file, .first_pool = c->pool_count };
+	struct file_merge l = { c, .budget = hf_table_budget_for_file(c, file, limit, pools->count),
+				.file = file, .first_pool = c->pool_count };
+	const bool has_own_ranges = limit && limit->range_count;
 	struct hf_config_error *error = pools->file->error;
 	int err = 0;
 
+	if (has_own_ranges)
+		l.grant = (struct hf_address_grant){ limit->ranges, limit->range_count };
+	l.is_limited = has_own_ranges || hf_address_grant_read(pools->file->path, &l.grant);
+	c->learned.is_unlimited[file - 1] = !l.is_limited;
 	for (uint32_t i = 0; i < c->pool_count && !err; i++)
 		err = index_backends(&l, &c->pools[i]);
 	for (uint32_t i = 0; i < c->service_count && c->by_arp; i++)
@@ -265,6 +272,8 @@ static int merge_entries(struct hf_config *c, uint32_t file, const struct hf_yam
 		}
 	while (l.backends)
 		tdelete(*(void **)l.backends, &l.backends, hf_config_compare_addresses);
+	if (!has_own_ranges)
+		free(l.grant.ranges);
 	return err == -ENOMEM ? err : 0;
 }
 

@@ -11,6 +11,9 @@
 
 #include <stdbool.h>
 
+/* Where the files of all instances outlast a reboot. */
+#define HF_STATE_DIRECTORY "/var/lib/holdfast"
+
 /* The environment variable that names the instance for programs without --instance. */
 #define HF_INSTANCE_VARIABLE "HOLDFAST_INSTANCE"
 

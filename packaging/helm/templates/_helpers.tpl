@@ -84,10 +84,11 @@ app.kubernetes.io/component: {{ last . }}
 {{/* holdfast.yaml, as JSON. holdfast-pod adds what differs from worker to worker. */}}
 {{- define "holdfast.config" -}}
 {{- $seed := printf "%s-nodes.%s.svc.%s" .Release.Name .Release.Namespace .Values.clusterDomain }}
+{{- $file := "/var/lib/holdfast/feed/kubernetes.services" }}
 {{- $config := dict
     "cluster" (dict "key_file" "/etc/holdfast-key/cluster.key" "seeds" (list $seed))
     "node" (dict "set_up" true)
-    "service_files" (list "/var/lib/holdfast/feed/kubernetes.services") }}
+    "service_files" (list $file) }}
 {{- if .Values.bgp.peers }}
 {{- $_ := set $config "bgp" (dict "local_as" (int64 .Values.bgp.localAS) "listen_port" (.Values.bgp.listenPort | default 6179)
     "sessions" (include "holdfast.sessions" . | fromJsonArray)) }}
@@ -98,7 +99,17 @@ app.kubernetes.io/component: {{ last . }}
 {{- /* An empty section removes the chart's own, but the peers need theirs. */}}
 {{- $own := .Values.nodes.config }}
 {{- if and .Values.bgp.peers (not $own.bgp) }}{{ $own = omit $own "bgp" }}{{ end }}
-{{- mergeOverwrite $config $own | toPrettyJson }}
+{{- $config = mergeOverwrite $config (deepCopy $own) }}
+{{- /* The feed's file may use only the addresses that the feed gives out. */}}
+{{- if has $file $config.service_files }}
+{{- $limit := dict "file" $file "addresses" (include "holdfast.addresses" . | splitList ",") }}
+{{- $others := list }}
+{{- range $config.service_file_limits }}
+{{- if eq .file $file }}{{ $limit = merge . $limit }}{{ else }}{{ $others = append $others . }}{{ end }}
+{{- end }}
+{{- $_ := set $config "service_file_limits" (append $others $limit) }}
+{{- end }}
+{{- toPrettyJson $config }}
 {{- end }}
 
 {{/* What both kinds of pod have. Takes a list: the root, and the values of that kind. */}}
