@@ -9,6 +9,9 @@
 #include "lbctl/import/keywords.h"
 #include "lbctl/import/services.h"
 #include "lbctl/import/vips.h"
+#include "lbctl/import/vrrp.h"
+
+#define OTHER_PORTS_REMEDY "to keep the directors' own programs there, name both by `--backend`"
 
 static bool has_script_interval(const struct hf_audit_context *r, const struct hf_statement *s)
 {
@@ -249,19 +252,41 @@ static void audit_group(struct hf_import *import, const struct hf_vrrp_group *g)
 	}
 }
 
+static void audit_served_vip(struct hf_import *import, const struct hf_statement *line,
+			     const struct hf_address *vip)
+{
+	const struct hf_vrrp_group *directors = hf_import_directors_of(import, vip);
+
+	if (!directors && !hf_import_is_vip(import, vip)) {
+		HF_REPORT_LOST(import, line->place,
+			       "%s has no virtual server, so no node will answer for "
+			       "it; " OTHER_PORTS_REMEDY,
+			       line->words[0]);
+		return;
+	}
+	audit_vip_line(import, NULL, line);
+	if (directors)
+		HF_REPORT_CHANGED(
+			import, line->place,
+			"%s: its other ports lead to the active server of pool %s; to close "
+			"them, remove that pool and its services",
+			line->words[0], directors->name);
+	else
+		HF_REPORT_CHANGED(
+			import, line->place,
+			"%s: only the ports of its virtual servers answer; " OTHER_PORTS_REMEDY,
+			line->words[0]);
+}
+
 static bool audit_served_vips(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	struct hf_address vip;
 
 	for (const struct hf_statement *line = s->first; line; line = line->next)
-		if (!hf_import_vrrp_address(line->words[0], &vip))
-			hf_import_skip(r->import, line, "this is not an address");
-		else if (hf_import_is_vip(r->import, &vip))
-			audit_vip_line(r->import, NULL, line);
+		if (hf_import_vrrp_address(line->words[0], &vip))
+			audit_served_vip(r->import, line, &vip);
 		else
-			HF_REPORT_LOST(r->import, line->place,
-				       "%s has no virtual server, so no node will answer for it",
-				       line->words[0]);
+			hf_import_skip(r->import, line, "this is not an address");
 	return true;
 }
 

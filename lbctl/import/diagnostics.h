@@ -67,6 +67,8 @@ struct hf_import {
 	struct hf_import_map vips_by_address;
 	/* VRRP groups (vrrp_group.h); only for a file without virtual servers. */
 	struct hf_vrrp_group *groups;
+	/* Only beside virtual servers: the groups that get the other ports of their VIPs. */
+	struct hf_vrrp_group *directors;
 	/* The addresses that the operator has given by --backend, for VRRP servers that the file
 	 * does not name. */
 	const struct hf_address *given_servers;

@@ -410,6 +410,10 @@ void hf_import_keepalived(struct hf_import *import, const char *name, const char
 	for (const struct hf_statement *s = root->first; s; s = s->next)
 		parse_top_level(import, s);
 	hf_import_expand_groups(import);
-	if (!import->server_count && !import->count_of[HF_IMPORT_REFUSED])
+	if (import->count_of[HF_IMPORT_REFUSED])
+		return;
+	if (import->server_count)
+		hf_import_directors(import);
+	else
 		parse_without_servers(import, name, root, is_incomplete);
 }

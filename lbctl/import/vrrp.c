@@ -163,7 +163,8 @@ static void parse_failover_delay(struct group_parser *r, const struct hf_stateme
 	r->group->failover_delay_ms = MAX(r->group->failover_delay_ms, MIN(delay, DELAY_MAX_MS));
 }
 
-static void parse_instance(struct group_parser *r, const struct hf_statement *instance)
+/* Reads what the instance says of this server: its interface, state and address. */
+static void parse_own_side(struct group_parser *r, const struct hf_statement *instance)
 {
 	const struct hf_statement *interface = hf_import_find(instance, "interface", NULL);
 	const struct hf_statement *source =
@@ -172,13 +173,18 @@ static void parse_instance(struct group_parser *r, const struct hf_statement *in
 	struct hf_address own;
 
 	r->interface = interface ? hf_import_value(interface) : NULL;
-	if (interface)
-		check_single_link(r, interface, r->interface);
-	if (hf_import_is_keyword(instance, "vrrp_instance"))
-		parse_failover_delay(r, instance);
 	r->group->is_master |= hf_import_find(instance, "state", "MASTER") != NULL;
 	if (source && !r->group->vips && hf_import_vrrp_address(hf_import_value(source), &own))
 		r->own = own;
+}
+
+static void parse_instance(struct group_parser *r, const struct hf_statement *instance)
+{
+	parse_own_side(r, instance);
+	if (r->interface)
+		check_single_link(r, hf_import_find(instance, "interface", NULL), r->interface);
+	if (hf_import_is_keyword(instance, "vrrp_instance"))
+		parse_failover_delay(r, instance);
 	/* This instance lists the same peers again, by other addresses. */
 	if (r->peer_count && hf_import_find(instance, "unicast_peer", NULL))
 		r->peer_count = 0;
@@ -342,6 +348,97 @@ static void parse_group(struct hf_import *import, const struct hf_statement *roo
 	HF_REPORT_LOST(import, block->place, "%s has no address, so it is not written",
 		       r.group->name);
 	*last = NULL;
+}
+
+static bool accepts_packets(const struct hf_import *import, const struct hf_statement *instance)
+{
+	return hf_import_find(instance, "accept", NULL) ||
+	       !(hf_import_find(instance, "no_accept", NULL) ||
+		 hf_import_find_global(import, "vrrp_strict"));
+}
+
+/* Whether the VIP can get services for all ports. They would hide a virtual server for a prefix. */
+static bool may_get_other_ports(const struct hf_import *import, const struct hf_address *vip)
+{
+	HF_EACH_IN (s, import->servers, import->server_count)
+		HF_EACH_IN (a, s->addresses, s->address_count)
+			if (!hf_prefix_is_host(&a->vips) && hf_prefix_contains(&a->vips, vip))
+				return false;
+	return hf_address_is_routable(vip) &&
+	       count_other_vips(import, vip) < HF_CONFIG_ARP_VIPS_MAX;
+}
+
+static void add_director_vips(struct group_parser *r, const struct hf_statement *block)
+{
+	struct hf_vrrp_vip **last = &r->group->vips;
+
+	while (*last)
+		last = &(*last)->next;
+	for (const struct hf_statement *line = block->first; line; line = line->next) {
+		struct hf_vrrp_vip vip = { .place = line->place };
+
+		if (!hf_import_vrrp_address(line->words[0], &vip.address) ||
+		    !may_get_other_ports(r->import, &vip.address))
+			continue;
+		r->holds_vip |= hf_vips_is_on_this_host(r->import, &vip.address);
+		*last = memcpy(hf_import_allocate(r->import, sizeof(vip)), &vip, sizeof(vip));
+		last = &(*last)->next;
+	}
+}
+
+/* Reads an instance's VIPs and servers into `group`. Returns whether it has VIPs, and both of its
+ * servers are known. */
+static bool parse_directors(struct hf_import *import, const struct hf_statement *instance,
+			    struct hf_vrrp_group *group)
+{
+	struct group_parser r = { import, import->root, .group = group };
+	const struct hf_import_network *own;
+
+	parse_own_side(&r, instance);
+	own = find_own_network(&r);
+	if (own && !r.own.family)
+		r.own = own->address;
+	for (const struct hf_statement *s = instance->first; s; s = s->next)
+		if (hf_import_is_keyword(s, HF_VRRP_VIPS))
+			add_director_vips(&r, s);
+		else if (hf_import_is_keyword(s, "unicast_peer nopreempt"))
+			parse_setting(&r, s);
+	list_servers(&r);
+	return group->vips && group->server_count == 2;
+}
+
+void hf_import_directors(struct hf_import *import)
+{
+	struct hf_vrrp_group **last = &import->groups;
+	uint32_t count = 0;
+
+	/* Otherwise the nodes may be other machines. */
+	if (!import->is_replacing && !import->given_count)
+		return;
+	for (const struct hf_statement *s = hf_import_find(import->root, "vrrp_instance", NULL);
+	     s && count++ < GROUPS_MAX; s = s->next_same) {
+		struct hf_vrrp_group *g = *last = hf_import_allocate(import, sizeof(*g));
+
+		*g = (struct hf_vrrp_group){ .place = s->place,
+					     .failover_delay_ms = HF_VRRP_DELAY_MS };
+		name_group(import, g, hf_import_value(s));
+		if (accepts_packets(import, s) && parse_directors(import, s, g))
+			last = &g->next;
+		else
+			*last = NULL;
+	}
+	import->directors = import->groups;
+	import->groups = NULL;
+}
+
+const struct hf_vrrp_group *hf_import_directors_of(const struct hf_import *import,
+						   const struct hf_address *vip)
+{
+	for (const struct hf_vrrp_group *g = import->directors; g; g = g->next)
+		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
+			if (hf_address_equal(&v->address, vip))
+				return g;
+	return NULL;
 }
 
 void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root)

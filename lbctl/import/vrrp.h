@@ -16,4 +16,11 @@
 /* Reads the instances of a file without virtual servers into import->groups. */
 void hf_import_vrrp(struct hf_import *import, const struct hf_statement *root);
 
+/* Reads the instances of a file with virtual servers into import->directors, if their two servers
+ * are known. The VIPs' other ports have led to the programs of these servers. */
+void hf_import_directors(struct hf_import *import);
+/* Returns the group that gets the VIP's other ports, or NULL. */
+const struct hf_vrrp_group *hf_import_directors_of(const struct hf_import *import,
+						   const struct hf_address *vip);
+
 #endif

@@ -9,6 +9,7 @@
 
 #include "lbctl/import/vrrp_group.h"
 #include "lbctl/memory.h"
+#include "lib/base/format.h"
 #include "lib/cluster/maglev.h"
 #include "lib/config/config.h"
 
@@ -278,14 +279,41 @@ static void write_vrrp_pool(const struct hf_vrrp_group *g, FILE *out)
 				: "");
 }
 
-static void write_vrrp(const struct hf_vrrp_group *groups, FILE *out)
+/* Whether a virtual server has all ports of this protocol at the VIP. */
+static bool has_all_ports(const struct hf_import *import, const struct hf_address *vip,
+			  enum hf_virtual_protocol protocol)
 {
-	static const char *const ports[] = { "port: all, protocol: tcp", "port: all, protocol: udp",
-					     "protocol: all" };
+	HF_EACH_IN (s, import->servers, import->server_count)
+		HF_EACH_IN (a, s->addresses, s->address_count)
+			if (!s->is_left_out && s->protocol == protocol && !a->port &&
+			    hf_prefix_contains(&a->vips, vip))
+				return true;
+	return false;
+}
+
+static void write_all_ports(const struct hf_import *import, const struct hf_vrrp_group *groups,
+			    FILE *out)
+{
+	static const char *const keys[] = { [HF_VIRTUAL_NONE] = "protocol: all",
+					    [HF_VIRTUAL_TCP] = "port: all, protocol: tcp",
+					    [HF_VIRTUAL_UDP] = "port: all, protocol: udp" };
+	static const enum hf_virtual_protocol protocols[] = { HF_VIRTUAL_TCP, HF_VIRTUAL_UDP,
+							      HF_VIRTUAL_NONE };
+
+	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
+		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
+			HF_EACH_IN (protocol, protocols, 3)
+				if (!has_all_ports(import, &v->address, *protocol))
+					fprintf(out, "    - {address: \"%s\", %s, pool: \"%s\"}\n",
+						HF_ADDRESS_STR(&v->address), keys[*protocol],
+						g->name);
+}
+
+static void write_vip_ranges(const struct hf_vrrp_group *groups, FILE *out)
+{
 	const char *heading = "\n# VIPs that may be outside the servers' subnets.\nvip_ranges:\n";
 	char text[HF_ADDRESS_TEXT];
 
-	fputs("announce: {arp: true}\n", out);
 	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
 		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
 			if (v->interface) {
@@ -294,32 +322,30 @@ static void write_vrrp(const struct hf_vrrp_group *groups, FILE *out)
 					v->interface);
 				heading = "";
 			}
-	fputs("\nservices:\n", out);
-	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
-		for (const struct hf_vrrp_vip *v = g->vips; v; v = v->next)
-			for (size_t i = 0; i < sizeof(ports) / sizeof(ports[0]); i++)
-				fprintf(out, "    - {address: \"%s\", %s, pool: \"%s\"}\n",
-					hf_address_format(&v->address, text), ports[i], g->name);
-	fputs("\npools:\n", out);
-	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
-		write_vrrp_pool(g, out);
 }
 
 void hf_import_write(const struct hf_import *import, const char *source, FILE *out)
 {
+	const struct hf_vrrp_group *groups = import->groups ?: import->directors;
+
 	write_head(source, out);
 	if (import->groups) {
-		write_vrrp(import->groups, out);
-		return;
+		fputs("announce: {arp: true}\n", out);
+		write_vip_ranges(groups, out);
+		fputc('\n', out);
+	} else {
+		write_announce_options(out);
+		write_timeouts(&import->timeouts, out);
 	}
-	write_announce_options(out);
-	write_timeouts(&import->timeouts, out);
 	fprintf(out, "services:\n");
 	HF_EACH_IN (server, import->servers, import->server_count)
 		if (!server->is_left_out)
 			write_services(server, out);
+	write_all_ports(import, groups, out);
 	fprintf(out, "\npools:\n");
 	HF_EACH_IN (s, import->servers, import->server_count)
 		if (!s->is_left_out)
 			write_pool(s, out);
+	for (const struct hf_vrrp_group *g = groups; g; g = g->next)
+		write_vrrp_pool(g, out);
 }

@@ -6,6 +6,7 @@
 
 #include "lbctl/import/model.h"
 #include "lbctl/import/vips.h"
+#include "lbctl/import/vrrp.h"
 #include "lib/base/format.h"
 
 /* Reports a route or rule that mentions a VIP. Two kinds are ignored: the kernel's own subnet
@@ -70,18 +71,20 @@ static bool has_tcp_service(const struct hf_import *import, const struct hf_addr
 	return false;
 }
 
-static void check_listener(struct hf_import *import, const char *program, const char *endpoint)
+/* `endpoint` is the local one of a TCP socket that listens, or is connected. */
+static void check_local_port(struct hf_import *import, const char *program, const char *endpoint)
 {
 	const struct hf_listed_vip *vip = hf_vips_find_in(import, endpoint);
 	struct hf_address address;
 	uint16_t port;
 
 	if (vip && hf_endpoint_parse(endpoint, &address, &port) == 0 &&
-	    !has_tcp_service(import, &address, port))
+	    !hf_import_directors_of(import, &vip->address) &&
+	    !has_tcp_service(import, &vip->address, port))
 		HF_REPORT_LOST(
 			import, vip->place,
-			"%s listens at %s, but nodes serve only the ports of virtual servers; add "
-			"one for that port",
+			"%s uses %s, which has no virtual server and would be closed; name the "
+			"other director by `--backend`",
 			program, endpoint);
 }
 
@@ -109,8 +112,9 @@ void hf_dependents_socket(struct hf_import *import, const char *line)
 		return;
 	if (import->groups)
 		check_client(import, program, own, peer);
-	else if (strcmp(state, "LISTEN") == 0)
-		check_listener(import, program, own);
+	else if (strcmp(state, "LISTEN") == 0 ||
+		 (strcmp(state, "ESTAB") == 0 && strncmp(line, "tcp", 3) == 0))
+		check_local_port(import, program, own);
 }
 
 /* Whether the interface belongs to containers or virtual machines. Their engines turn IP forwarding

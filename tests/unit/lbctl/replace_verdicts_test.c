@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What `lbctl replace` and `lbctl join` conclude from their hosts, and from both files. */
+#include <stdlib.h>
+
 #include "lbctl/setup/dependents.h"
 #include "lbctl/setup/pair.h"
 #include "tests/unit/lbctl/imported.h"
@@ -57,7 +59,10 @@ static void sockets_that_would_change_their_peer_are_lost(void **state)
 	};
 	static const struct verdict of_director[] = {
 		{ "tcp LISTEN 0 9 192.0.2.100:80 0.0.0.0:*", NULL },
-		{ "tcp LISTEN 0 9 192.0.2.100:443 0.0.0.0:*", "listens at" },
+		{ "tcp LISTEN 0 9 192.0.2.100:443 0.0.0.0:*", "would be closed" },
+		{ "tcp LISTEN 0 9 0.0.0.0:22 0.0.0.0:*", NULL },
+		{ "tcp ESTAB 0 0 [::ffff:192.0.2.100]:22 [::ffff:192.0.2.50]:4000",
+		  "would be closed" },
 	};
 
 	(void)state;
@@ -65,6 +70,30 @@ static void sockets_that_would_change_their_peer_are_lost(void **state)
 		expect_of_line(INSTANCE(""), hf_dependents_socket, c->text, c->loss);
 	HF_EACH_IN (c, of_director, COUNT(of_director))
 		expect_of_line(DIRECTOR(""), hf_dependents_socket, c->text, c->loss);
+}
+
+static void expect_other_ports(const char *file, bool are_kept)
+{
+	const struct hf_import_network own = make_network("eth0", "192.0.2.21");
+	struct hf_import import = { .is_replacing = true, .networks = &own, .network_count = 1 };
+	char *text = NULL;
+	size_t size;
+	FILE *out = open_memstream(&text, &size);
+
+	import_text(&import, file);
+	hf_import_write(&import, "test", out);
+	fclose(out);
+	assert_int_equal(strstr(text, "port: all, protocol: udp, pool: \"web\"") != NULL, are_kept);
+	free(text);
+	hf_dependents_socket(&import, "tcp LISTEN 0 9 192.0.2.100:443 0.0.0.0:*");
+	expect_loss(&import, are_kept ? NULL : "would be closed", file);
+}
+
+static void a_directors_vip_keeps_the_ports_that_it_had(void **state)
+{
+	(void)state;
+	expect_other_ports(DIRECTOR(""), true);
+	expect_other_ports("global_defs {\nvrrp_strict\n}\n" DIRECTOR(""), false);
 }
 
 static void expect_of_forwarding(const char *second_interface, bool has_forwarded, const char *loss)
@@ -129,6 +158,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(routes_and_nat_with_the_vip_are_lost),
 		cmocka_unit_test(sockets_that_would_change_their_peer_are_lost),
+		cmocka_unit_test(a_directors_vip_keeps_the_ports_that_it_had),
 		cmocka_unit_test(forwarding_alone_makes_no_gateway),
 		cmocka_unit_test(both_files_must_agree_with_the_result),
 	};
