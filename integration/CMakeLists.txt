@@ -48,7 +48,7 @@ add_dependencies(lab_programs lbnode syncd lbbgp lbhost lbctl responder flowload
 # lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
 # others have the label "slow".
 set(gate services reload big_transfers all_start_anew gossip rehash node_death drain health lbctl_shows chaos
-    chaos_of_homes gratuitous_arp_failover access_control dual_stack_seeds lab_users verified_changes)
+    chaos_of_homes gratuitous_arp_failover access_control dual_stack_seeds lab_users verified_changes closed_ports)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
@@ -75,11 +75,11 @@ endforeach()
 
 # These build a network of their own.
 set(standalone_scenarios
-    access_control arp_side_effects backend_firewalls bgp_and_bfd_examples config_rollback
+    access_control arp_side_effects backend_firewalls bgp_and_bfd_examples closed_ports config_rollback
     dual_stack_seeds gossip_diagnostics gratuitous_arp_failover gro_vxlan_overlay keepalived_active_standby
-    keepalived_replace_refused kernel_state_networkd lab_users large_datagrams lvs_directors no_false_failover
-    override_persistence rejoin_and_graceful_shutdown removed_udp_server startup_failures tc_hook verified_changes
-    veth_tc_fallback)
+    keepalived_other_ports keepalived_replace_refused kernel_state_networkd lab_users large_datagrams lvs_directors
+    no_false_failover override_persistence rejoin_and_graceful_shutdown removed_udp_server startup_failures tc_hook
+    verified_changes veth_tc_fallback)
 foreach(scenario ${standalone_scenarios})
     lab_test(${scenario} ${here}/scenarios/${scenario}.sh)
 endforeach()

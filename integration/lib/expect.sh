@@ -84,3 +84,11 @@ expect_fine() { expect_within 90 "${1:-the cluster is fine again}" lbctl lb1 sta
 expect_log() { # CLAIM HOST PROGRAM PATTERN
     expect_within 15 "$1" has_said "${@:2}"
 }
+
+# Scans all ports of the address from the host. PORTS are those that must answer, as in "tcp/80 udp/53".
+has_only_ports() { # HOST ADDRESS PORTS
+    local found
+    found=$(in_ns "$1" python3 "$TOP/integration/clients/scan_ports.py" "$2") || return
+    echo "these answer: $found"
+    [ "$found" = "$3" ]
+}

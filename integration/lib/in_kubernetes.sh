@@ -20,12 +20,7 @@ is_served_by() { # HOST POD...
 }
 
 # Neither the kubelet nor the Service's NodePort answers at its address.
-has_only_own_port() { # SERVICE
-    local port
-    for port in 10250 "$(kubectl get service "$1" -o jsonpath='{.spec.ports[0].nodePort}')"; do
-        ! in_ns client1 ncat -zvw 1 "$(address_of "$1")" "$port" || return 1
-    done
-}
+has_only_own_port() { has_only_ports client1 "$(address_of "$1")" tcp/80; } # SERVICE
 
 has_event() { kubectl get events --field-selector "involvedObject.name=$1" -o custom-columns=:message | grep "$2"; } # SERVICE TEXT
 

@@ -20,3 +20,6 @@ for x in $NODE_NAMES; do
     expect "$x has dropped nothing" is_unchanged "$x" drops
 done
 expect "the data plane has answered the pings" has_risen nodes echo_answered ${#VIPS[@]}
+for vip in "${VIPS[@]}"; do
+    expect "only the services of $vip answer a scan" has_only_ports client1 "$vip" "tcp/7 tcp/80 udp/53"
+done
