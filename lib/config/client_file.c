@@ -65,6 +65,7 @@ static int refuse_line(const struct hf_config_text *text, uint32_t line, int err
 static int read_client_lines(const struct hf_config_text *text, struct hf_client_list *list)
 {
 	char *at = text->bytes, *const end = at + text->length, word[2 * HF_ADDRESS_TEXT];
+	const uint32_t limit = list->count + HF_CLIENT_LIST_MAX;
 	int err = 0;
 
 	if (text->length >= 3 && memcmp(at, BYTE_ORDER_MARK, 3) == 0)
@@ -82,7 +83,7 @@ static int read_client_lines(const struct hf_config_text *text, struct hf_client
 		if (hf_prefix_parse(word, &prefix) < 0) {
 			err = err ?: refuse_line(text, line, -EINVAL, word);
 			*start = '#';
-		} else if (list->count == HF_CLIENT_LIST_MAX) {
+		} else if (list->count == limit) {
 			return refuse_line(text, line, -E2BIG, "");
 		} else {
 			list->entry[list->count++] = (struct hf_client_entry){ prefix, line };
@@ -103,14 +104,19 @@ static int add_former_entries(struct hf_client_list *list, struct hf_config_text
 	free(text->bytes);
 	text->bytes = copy.bytes;
 	text->length = copy.length;
-	hf_client_list_normalize(list);
-	return read_client_lines(&copy, list) == -E2BIG ? refuse_line(text, 1, -E2BIG, "") : 0;
+	read_client_lines(&copy, list);
+	return 0;
+}
+
+static size_t max_entries_in(size_t length)
+{
+	return MIN(length / 2 + 1, HF_CLIENT_LIST_MAX);
 }
 
 int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *list,
 			       struct hf_config_text *text, const struct hf_former_text *former)
 {
-	const size_t capacity = (text->length + former->length) / 2 + 2;
+	const size_t capacity = max_entries_in(text->length) + max_entries_in(former->length);
 	const bool is_unfinished = former->bytes && list->progress.unfinished_since.ms;
 	struct hf_client_list read = *list;
 	int err;
@@ -119,16 +125,18 @@ int hf_config_load_client_file(struct hf_config *config, struct hf_client_list *
 	/* A part of a line may be a wider prefix than the whole. */
 	while (is_unfinished && text->length && !is_line_end(text->bytes[text->length - 1]))
 		text->length--;
-	read.entry =
-		hf_config_allocate(config, MIN(capacity, HF_CLIENT_LIST_MAX) * sizeof(*read.entry));
+	read.entry = hf_config_allocate(config, capacity * sizeof(*read.entry));
 	err = read.entry ? read_client_lines(text, &read) : -ENOMEM;
 	if (err == -EINVAL && former->bytes)
 		err = 0;
 	if (!err && (is_unfinished || (text->error->text[0] && !list->allows)))
 		err = add_former_entries(&read, text, former);
+	if (!err)
+		hf_client_list_normalize(&read);
+	if (!err && read.count > HF_CLIENT_LIST_MAX)
+		err = refuse_line(text, 1, -E2BIG, "");
 	if (err)
 		return err == -E2BIG ? -EINVAL : err;
-	hf_client_list_normalize(&read);
 	*list = read;
 	return 0;
 }

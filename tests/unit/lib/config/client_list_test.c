@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lib/config/digest.h"
 #include "tests/unit/config_file.h"
@@ -111,6 +112,31 @@ static void a_file_has_a_limit(void **state)
 	free(text);
 }
 
+/* The new text and the former one mostly have the same entries, which count once. */
+static void a_long_list_with_a_wrong_line_still_revokes(void **state)
+{
+	char path[] = "/tmp/holdfast-denied-XXXXXX", yaml[512];
+	char *text = malloc(20 * HF_CLIENT_LIST_MAX), *end = text;
+	const int fd = mkstemp(path);
+	struct hf_former_text former = { .bytes = text };
+
+	(void)state;
+	for (uint32_t i = 1; i < HF_CLIENT_LIST_MAX; i++)
+		end += sprintf(end, "10.%u.%u.%u\n", i >> 16, i >> 8 & 255, i & 255);
+	former.length = end - text;
+	assert_true(dprintf(fd, "%s<html>\n11.0.0.0\n", text) > 0);
+	close(fd);
+	snprintf(yaml, sizeof(yaml), WITH("deny_file: %s"), path);
+	begin(yaml);
+	assert_int_equal(
+		hf_config_update_client_file(config, 0, &former, (struct hf_file_progress){ 0 }),
+		0);
+	assert_int_equal(config->client_files[0].count, HF_CLIENT_LIST_MAX);
+	hf_config_free(config);
+	unlink(path);
+	free(text);
+}
+
 static void wrong_keys_are_refused(void **state)
 {
 	(void)state;
@@ -163,6 +189,7 @@ int main(void)
 		cmocka_unit_test(a_wrong_line_refuses_the_file),
 		cmocka_unit_test(utf16_is_read),
 		cmocka_unit_test(a_file_has_a_limit),
+		cmocka_unit_test(a_long_list_with_a_wrong_line_still_revokes),
 		cmocka_unit_test(wrong_keys_are_refused),
 		cmocka_unit_test(a_service_file_names_no_file),
 		cmocka_unit_test(nodes_compare_their_lists),
