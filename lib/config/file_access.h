@@ -6,8 +6,7 @@
 
 #include "lib/base/replace_file.h"
 
-/* Returns HF_GROUP_CONFIG. On a host that lacks it, returns HF_GROUP_KEY, since syncd is in that.
- */
+/* Returns HF_GROUP_CONFIG, or on a host that lacks it HF_GROUP_KEY, which syncd is in. */
 const char *hf_config_group(void);
 
 /* Describes a configuration file with this text, which it borrows. */
