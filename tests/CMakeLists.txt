@@ -575,7 +575,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     list(FILTER config EXCLUDE REGEX "(certificate|digest|file_access|masked_text|sections|show|summary)\\.c$")
     list(APPEND config ${lib}/discovery/endpoint_list.c)
     list(APPEND config ${lib}/net/address.c ${lib}/net/address_range.c ${lib}/cluster/maglev.c ${lib}/net/protocol.c
-         ${lib}/base/spelling.c ${lib}/base/text.c)
+         ${lib}/base/replace_file.c ${lib}/base/spelling.c ${lib}/base/text.c)
     hf_fuzz(config ${PROJECT_SOURCE_DIR}/docs/holdfast.yaml ${config})
     hf_fuzz(clients ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/denied.clients ${config})
     set(import ${PROJECT_SOURCE_DIR}/lbctl/import)
@@ -641,7 +641,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${PROJECT_SOURCE_DIR}/bgp/files.c ${PROJECT_SOURCE_DIR}/bgp/core/announce.c
             ${lib}/socket/last_error.c ${lib}/socket/program.c
             ${lib}/cluster/kv_store.c ${lib}/base/lateness.c ${lib}/base/log.c ${lib}/cluster/record.c ${lib}/cluster/stamp.c
-            ${lib}/base/replace_file.c ${lib}/base/text_file.c ${lib}/base/time.c)
+            ${lib}/base/text_file.c ${lib}/base/time.c)
     target_link_options(kept_fuzz PRIVATE -Wl,--wrap=open,--wrap=fopen)
     hf_fuzz(change ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.change ${rollout} ${PROJECT_SOURCE_DIR}/lbnode/migration/core/history.c
             ${lib}/config/secret.c ${lib}/cluster/kv_store.c ${lib}/cluster/stamp.c
