@@ -6,7 +6,7 @@
 
 #include "lib/base/replace_file.h"
 
-/* Returns HF_GROUP_CONFIG, or on a host that lacks it HF_GROUP_KEY, which syncd is in. */
+/* Returns HF_GROUP_CONFIG. Where that is missing, as in the image, returns HF_GROUP_KEY. */
 const char *hf_config_group(void);
 
 /* Describes a configuration file with this text, which it borrows. */

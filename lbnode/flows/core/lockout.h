@@ -17,8 +17,7 @@ struct hf_lockout {
 	struct hf_ms first_denial_at, last_denial_at;
 };
 
-/* Call it after each hf_arrivals_update(). `denied` is the total of the service's denied packets.
- */
+/* Call it after each hf_arrivals_update(). `denied` counts all of the service's denials. */
 void hf_lockout_update(struct hf_lockout *lockout, uint64_t denied, uint64_t lists_hash,
 		       struct hf_ms now);
 
