@@ -89,10 +89,9 @@ HF_INLINE struct hf_tcp_state hf_ct_to_tcp_state(const struct hf_ct_state *ct)
 		.send_next = ct->server.next_sequence,
 		.max_unacked = HF_WINDOW_UNSCALED_MAX +
 			       (phase == HF_TCP_HALF_OPEN ? 0 : ct->client.window),
-		/* A strict check needs exact sequence numbers. They are not exact behind a SYN
-		 * proxy, which shifts those of the server (IPS_SEQ_ADJUST). */
-		.is_strict = has_windows && !hf_ct_missed_handshake(ct) &&
-			     !(ct->status & IPS_SEQ_ADJUST),
+		/* A SYN proxy shifts the server's numbers (IPS_SEQ_ADJUST). */
+		.is_inexact =
+			!has_windows || hf_ct_missed_handshake(ct) || ct->status & IPS_SEQ_ADJUST,
 		.may_be_stale = hf_ct_missed_handshake(ct),
 	};
 }

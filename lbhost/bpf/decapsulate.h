@@ -10,6 +10,7 @@
 
 #include "lbhost/bpf/close_events.h"
 #include "lbhost/bpf/selftest.h"
+#include "lbhost/bpf/syn_filter.h"
 #include "lbhost/bpf/conn_sampling.h"
 #include "lib/packet/l2.h"
 #include "lib/packet/source.h"
@@ -288,6 +289,17 @@ HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf
 	return hf_parse_inner_ports(ctx, inner) == HF_PARSED_FLOW ? HF_PARSED_FLOW : parsed;
 }
 
+/* Records a client's request for a service. */
+HF_INLINE void hf_record_syn(hf_context *ctx, const struct hf_packet *syn)
+{
+	const struct tcphdr *tcp = hf_bytes_at(hf_l4_header(syn, (void *)(long)ctx->data),
+					       sizeof(*tcp), (void *)(long)ctx->data_end);
+
+	if (tcp)
+		hf_remember_syn(hf_syn_hash(syn, bpf_ntohl(tcp->seq)));
+	hf_update_last_syn(syn);
+}
+
 #define HF_HOST_NO_DROP HF_HOST_COUNTER_END
 
 /*
@@ -314,10 +326,9 @@ __attribute__((noinline)) int hf_check_inner(hf_context *ctx, const struct hf_tu
 		return HF_HOST_DROP_ECN;
 	if (inner.protocol == IPPROTO_TCP && inner.tcp_flags & HF_TCP_SYN) {
 		hf_store_tunnel_overhead(at, &inner);
-		/* Record only a plain SYN as a client's request for a service. A SYN-ACK answers a
-		 * connection that this host has opened itself. */
+		/* A SYN-ACK answers a connection that this host has opened itself. */
 		if (!(inner.tcp_flags & HF_TCP_ACK))
-			hf_update_last_syn(&inner);
+			hf_record_syn(ctx, &inner);
 	}
 	if (inner.protocol == IPPROTO_TCP && parsed == HF_PARSED_FLOW)
 		hf_sample_incoming(ctx, &inner);

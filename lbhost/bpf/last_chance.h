@@ -18,11 +18,26 @@
 #include "lbhost/bpf/conntrack.h"
 #include "lbhost/bpf/port_mapping.h"
 #include "lbhost/bpf/socket.h"
+#include "lbhost/bpf/syn_filter.h"
 #include "lib/packet/icmp.h"
 #include "lib/packet/tunnel.h"
 
-/* Whether the packet is an ACK with a valid SYN cookie, from a listener, TPROXY or a SYN proxy on
- * this host. Such an ACK belongs here although its connection has no socket yet. */
+/* Whether the flow has a socket other than a listener. The kernel then checks no SYN cookie. Not
+ * static, so that it has a stack frame of its own. */
+__attribute__((noinline)) int hf_has_own_socket(hf_context *ctx, const struct hf_packet *p)
+{
+	struct bpf_sock *sk = p ? hf_find_socket(ctx, p, BPF_F_CURRENT_NETNS) : NULL;
+	bool is_listener;
+
+	if (!sk)
+		return false;
+	is_listener = sk->state == BPF_TCP_LISTEN;
+	bpf_sk_release(sk);
+	return !is_listener;
+}
+
+/* Whether the packet acknowledges a SYN cookie that a listener, TPROXY or a SYN proxy on this host
+ * has sent. Such an ACK belongs here although its connection has no socket yet. */
 HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 {
 	void *data = (void *)(long)ctx->data, *end = (void *)(long)ctx->data_end;
@@ -33,6 +48,8 @@ HF_INLINE bool hf_is_syn_cookie_ack(hf_context *ctx, const struct hf_packet *p)
 	if (!has_syn_cookies || !header)
 		return false;
 	copy = *header;
+	if (!hf_has_seen_syn(hf_syn_hash(p, bpf_ntohl(copy.seq) - 1)))
+		return false;
 	/* The SYN cookie was computed from the port that the service listens on, which may differ
 	 * from the VIP's port in the packet. */
 	copy.dest = p->destination_port;
@@ -185,7 +202,8 @@ __attribute__((noinline)) int hf_check_inner_connection(hf_context *ctx,
 	hf_set_claim_flow(claim, &inner);
 	hf_use_service_port(&inner);
 	presence = hf_check_connection(ctx, &inner);
-	if (presence == HF_CONN_ABSENT && hf_is_syn_cookie_ack(ctx, &inner))
+	if (presence == HF_CONN_ABSENT && hf_is_syn_cookie_ack(ctx, &inner) &&
+	    !hf_has_own_socket(ctx, &inner))
 		return HF_CONN_UNCLAIMABLE;
 	/* A reset ends the connection, so the connection is not reported to the node as established
 	 * here. */

@@ -35,8 +35,8 @@ struct hf_tcp_state {
 	/* Upper bound on the bytes that this host has sent and the client has not acknowledged. A
 	 * half-open connection has such bytes only with TCP Fast Open (RFC 7413). */
 	__u32 max_unacked;
-	/* A segment must fit both the send and the receive window, or the host would reset it. */
-	bool is_strict;
+	/* Conntrack's numbers are not those of the connection, so only one can be compared. */
+	bool is_inexact;
 	bool may_be_stale; /* `receive_next` and `send_next` may lag behind the connection */
 };
 
@@ -107,8 +107,8 @@ HF_INLINE bool hf_is_in_both_windows(const struct hf_tcp_state *tcp, struct hf_t
 HF_INLINE bool hf_matches_open_connection(const struct hf_tcp_state *tcp,
 					  struct hf_tcp_numbers segment)
 {
-	if (tcp->is_strict ? hf_is_in_both_windows(tcp, segment)
-			   : hf_is_in_window(tcp, segment.sequence))
+	if (tcp->is_inexact ? hf_is_in_window(tcp, segment.sequence)
+			    : hf_is_in_both_windows(tcp, segment))
 		return true;
 	return hf_is_late_segment(tcp, segment) ||
 	       (tcp->may_be_stale && hf_is_near_segment(tcp, segment));
@@ -126,7 +126,8 @@ HF_INLINE bool hf_segment_matches(const struct hf_tcp_state *tcp, struct hf_tcp_
 		return tcp->receive_next - segment.sequence <= 1 ||
 		       (segment.has_ack && segment.acknowledgement == tcp->send_next);
 	case HF_TCP_UNCERTAIN:
-		return segment.is_reset || (tcp->is_strict && hf_is_in_both_windows(tcp, segment));
+		return segment.is_reset ||
+		       (!tcp->is_inexact && hf_is_in_both_windows(tcp, segment));
 	default:
 		return false;
 	}

@@ -8,7 +8,7 @@
 
 /* The kernel's own structs, reduced to the fields that are needed here (CO-RE). */
 struct tcp_sock {
-	__u32 tsoffset, rcv_nxt, rcv_wnd, window_clamp, snd_nxt, snd_una;
+	__u32 tsoffset, rcv_nxt, rcv_wnd, window_clamp, write_seq, snd_una, max_window;
 	struct request_sock *fastopen_rsk;
 } __attribute__((preserve_access_index));
 struct tcp_request_sock {
@@ -82,8 +82,11 @@ HF_INLINE struct hf_tcp_state hf_read_full_socket(const struct tcp_sock *tcp)
 		.receive_next = tcp->rcv_nxt,
 		.receive_window =
 			tcp->rcv_wnd > tcp->window_clamp ? tcp->rcv_wnd : tcp->window_clamp,
-		.send_next = tcp->snd_nxt,
-		.max_unacked = tcp->snd_nxt - tcp->snd_una,
+		/* These are the acknowledgements that the kernel accepts (RFC 5961 section 5.2).
+		 * One can arrive before snd_nxt has advanced, but not before write_seq has. */
+		.send_next = tcp->write_seq,
+		.max_unacked =
+			tcp->write_seq - tcp->snd_una + (tcp->fastopen_rsk ? 0 : tcp->max_window),
 	};
 }
 

@@ -100,6 +100,7 @@ int host_begin(void **state)
 	host_programs->rodata->tunnel_mtu = 1500;
 	memcpy((void *)&host_programs->rodata->cookie, &host_cookie, sizeof(host_cookie));
 	host_programs->rodata->ports_are_mapped = host_maps_ports;
+	host_programs->rodata->has_syn_cookies = hf_kernel_has_feature("syn_cookies");
 	host_programs->rodata->has_conntrack = hf_conntrack_is_available();
 	/* HF_TEST_TC takes the path of older kernels, so that both are tested. */
 	host_programs->rodata->kernel_clears_tunnel_mark =

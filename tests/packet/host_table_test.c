@@ -7,6 +7,7 @@
  * - lbhost keeps a packet that changes a socket, unless its client has given the connection up, or
  *   NAT has lost its entry.
  * - It keeps none that is answered by a reset, unless the connection was here and has ended.
+ * - It keeps no data of a connection to another host, even if that host shares this one's kernel.
  * - It lists an established connection, and none that has neither a socket nor an entry.
  */
 #include <stdarg.h>
@@ -250,6 +251,8 @@ static void check_verdict(const struct segment *s, bool kept, bool is_accepted, 
 		require(kept, "a packet that the stack accepts is kept");
 	if (is_reset && (s->is_elsewhere || (is_live && has_socket)))
 		require(!kept, "a packet that the stack resets is returned");
+	if (s->is_elsewhere && !(s->flags & (HF_TCP_SYN | HF_TCP_RST)))
+		require(!kept, "a packet of another host's connection is returned");
 }
 
 /* A returned packet of this host's connection is delivered, too, as it is when a search ends. */
@@ -474,12 +477,70 @@ static void a_reset_ends_it_although_its_entry_stays(void **state)
 	end_flow();
 }
 
+static void set_syn_cookies(int mode)
+{
+	FILE *file = fopen("/proc/sys/net/ipv4/tcp_syncookies", "w");
+
+	assert_non_null(file);
+	fprintf(file, "%d\n", mode);
+	assert_int_equal(fclose(file), 0);
+}
+
+/* Has the kernel answer the client's SYN, and returns the handshake's last packet. */
+static struct frame answer_syn(bool passes_lbhost)
+{
+	struct frame f;
+
+	make_frame(&f, &in_transit[0]);
+	assert_true(!passes_lbhost || is_kept(&f));
+	container_deliver(&f);
+	assert_true(carry_answers(true) & HF_TCP_SYN);
+	establish(server.connection);
+	make_frame(&f, &in_transit[transit_count - 1]);
+	return f;
+}
+
+/* A SYN that does not pass lbhost stands for one that has reached another container. */
+static void a_syn_cookie_counts_only_if_its_syn_came_here(void **state)
+{
+	(void)state;
+	set_syn_cookies(2);
+	for (int i = 0; i < 8; i++) {
+		const bool came_here = i & 2;
+		struct frame ack;
+
+		begin_flow(i & 1 ? 4 : 6, PLAIN_PORT);
+		begin_connection();
+		ack = answer_syn(came_here);
+		assert_int_equal(is_kept(&ack), came_here);
+	}
+	set_syn_cookies(1);
+}
+
+/* The kernel accepts only the ACK for its second answer, and resets the other. */
+static void a_syn_cookie_does_not_count_beside_a_socket(void **state)
+{
+	struct frame first, second;
+
+	(void)state;
+	begin_flow(4, PLAIN_PORT);
+	begin_connection();
+	set_syn_cookies(2);
+	first = answer_syn(true);
+	set_syn_cookies(1);
+	second = answer_syn(true);
+	assert_false(is_kept(&first));
+	assert_true(is_kept(&second));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_connection_stays_listed_without_its_entry),
 		cmocka_unit_test(a_closed_connection_leaves_the_list_whenever_its_entry_goes),
 		cmocka_unit_test(a_reset_ends_it_although_its_entry_stays),
+		cmocka_unit_test(a_syn_cookie_counts_only_if_its_syn_came_here),
+		cmocka_unit_test(a_syn_cookie_does_not_count_beside_a_socket),
 		cmocka_unit_test(the_table_holds_on_a_bad_network),
 	};
 
