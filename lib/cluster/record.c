@@ -22,7 +22,8 @@ bool hf_record_is_newer(const struct hf_record *a, const struct hf_record *b)
 
 bool hf_record_corrects(const struct hf_record *stored, const struct hf_record *received)
 {
-	return hf_record_is_newer(stored, received) &&
+	return (received->key & HF_RECORD_STATE_MASK) != HF_RECORD_YOUNG_STATE &&
+	       hf_record_is_newer(stored, received) &&
 	       (stored->backend != received->backend ||
 		hf_record_is_closed(stored) != hf_record_is_closed(received));
 }

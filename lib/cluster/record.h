@@ -80,13 +80,18 @@ static inline uint64_t hf_record_flow_hash(const struct hf_record *record)
  * connection. */
 #define HF_RECORD_CLOSED_STATES 0x90
 
+/* The state of a UDP flow that is not established yet. Its record is backdated so that it expires
+ * soon, and so loses against any other. */
+#define HF_RECORD_YOUNG_STATE 5
+
 static inline bool hf_record_is_closed(const struct hf_record *record)
 {
 	return HF_RECORD_CLOSED_STATES >> (record->key & HF_RECORD_STATE_MASK) & 1;
 }
 
 /* Whether `stored` is newer than `received`, and differs from it in the backend or in being closed.
- * The sender of `received` then has an outdated flow table entry, and must be sent `stored`. */
+ * The sender of `received` then has an outdated flow table entry, and must be sent `stored`. That
+ * does not hold for a young flow, whose record is older than the flow. */
 bool hf_record_corrects(const struct hf_record *stored, const struct hf_record *received);
 
 /* Whether the record is of an open flow whose sender has seen no packets lately, which senders

@@ -295,6 +295,30 @@ static void who_is_down_keeps_only_connections(void **state)
 	assert_int_equal(ack(5700), tcp);
 }
 
+static int count_request(void *count, void *data, size_t size)
+{
+	(void)data;
+	*(int *)count += size == sizeof(struct hf_urgent_export);
+	return 0;
+}
+
+static void a_udp_flow_is_shared_at_its_second_datagram(void **state)
+{
+	int count = 0;
+	struct ring_buffer *ring =
+		ring_buffer__new(bpf_map__fd(h.bpf->maps.questions), count_request, &count, NULL);
+
+	(void)state;
+	send_packet(IPPROTO_UDP, 5800, 0);
+	ring_buffer__consume(ring);
+	assert_int_equal(count, 0);
+	for (int i = 0; i < 50; i++)
+		send_packet(IPPROTO_UDP, 5800, 0);
+	ring_buffer__consume(ring);
+	assert_in_range(count, 1, 2); /* once in each period of 4 s */
+	ring_buffer__free(ring);
+}
+
 static void unknown_flows_are_adopted(void **state)
 {
 	const char *const names[] = { "be1", "be2", "be3", "be4" };
@@ -449,6 +473,7 @@ int main(void)
 		cmocka_unit_test(what_became_of_connections_is_counted),
 		cmocka_unit_test(a_syn_alone_does_not_hold_on_to_who_left),
 		cmocka_unit_test(who_is_down_keeps_only_connections),
+		cmocka_unit_test(a_udp_flow_is_shared_at_its_second_datagram),
 		cmocka_unit_test(unknown_flows_are_adopted),
 		cmocka_unit_test(a_reset_of_nothing_leaves_no_pin),
 		cmocka_unit_test(udp_flows_are_pinned_too),

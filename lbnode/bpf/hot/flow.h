@@ -493,6 +493,20 @@ __attribute__((noinline)) int hf_request_early_export(__u64 flow_hash)
 	       !bpf_ringbuf_output(&questions, &request, sizeof(request), 0);
 }
 
+/* Has lbnode export the pin of a UDP flow that is not established yet, but has sent a further
+ * datagram. Not static, so that the verifier checks it only once. */
+__attribute__((noinline)) int hf_share_young_flow(__u64 flow_hash)
+{
+	struct hf_urgent_export request = { flow_hash };
+	const __u16 event = hf_event_shared();
+
+	if (!hf_history_has(flow_hash, event) &&
+	    !hf_exceeds_rate(&young_flows_until, HF_LIMIT_EXPORTS_US, HF_LIMIT_EXPORTS_BURST) &&
+	    !bpf_ringbuf_output(&questions, &request, sizeof(request), 0))
+		hf_history_add(flow_hash, event);
+	return 0;
+}
+
 /* Updates the pin's state and idle count for a packet. A lost compare-and-swap is harmless: the CPU
  * that won has refreshed the pin, too. */
 HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
@@ -500,6 +514,8 @@ HF_INLINE void hf_refresh_pin(const struct hf_flow *f, __u64 *cell, __u64 pin)
 	const __u64 next = hf_pin_after_packet(pin, f->packet->tcp_flags);
 	__u32 events = 0;
 
+	if (hf_pin_state(pin) == HF_PIN_UDP_NEW)
+		hf_share_young_flow(f->flow_hash);
 	if (HF_LIKELY(next == pin))
 		return;
 	/* A reset does not prove that the backend replied: scanners send resets, and so do hosts

@@ -121,10 +121,11 @@ __u16 flow_history[HF_HISTORY_CELLS] = {};
  * of `epoch`. Each stray that is dropped moves it ahead. */
 __u32 stray_drop_end_epoch = 0;
 
-/* Rate limiters for the whole node (rate_limit.h): for trying all backends of a pool, for packets
- * that lbnode fragments, and for how many of those pass without a warning. Each holds the time up
- * to which its rate has been used. */
+/* Rate limiters for the whole node (rate_limit.h): for trying all backends of a pool, for sharing
+ * young UDP flows, for packets that lbnode fragments, and for how many of those pass without a
+ * warning. Each holds the time up to which its rate has been used. */
 __u64 pool_tries_until = 0;
+__u64 young_flows_until = 0;
 __u64 oversized_until = 0;
 __u64 unreported_until = 0;
 

@@ -58,7 +58,9 @@
 #define HF_LIMIT_POOL_TRIES_US	  10
 #define HF_LIMIT_POOL_TRIES_BURST 262144
 
-/* Requests to lbnode to send a new connection's flow table entry to other nodes early, per CPU. */
+/* Requests to lbnode to send a new connection's flow table entry to other nodes early, per CPU.
+ * Young UDP flows have the same limit for all CPUs together, since many are only two DNS queries.
+ */
 #define HF_LIMIT_EXPORTS_US    200
 #define HF_LIMIT_EXPORTS_BURST 4096
 
@@ -190,7 +192,7 @@ HF_INLINE __u16 *hf_history_cell(__u64 flow_hash, __u16 event)
 }
 
 /* Adds a pair to the history. The event HF_NO_BACKEND means that the flow has sent a packet. A
- * backend's id means that this backend has returned one. Two functions below make further
+ * backend's id means that this backend has returned one. Three functions below make further
  * events. */
 HF_INLINE void hf_history_add(__u64 flow_hash, __u16 event)
 {
@@ -218,6 +220,13 @@ HF_INLINE __u16 hf_event_pin_bypassed(__u16 backend)
 HF_INLINE __u16 hf_event_scanned(__u16 backend)
 {
 	return backend ^ 0x8000;
+}
+
+/* The event that a young UDP flow was shared. It is another one every 4 s, because the history
+ * outlasts the flow. */
+HF_INLINE __u16 hf_event_shared(void)
+{
+	return hf_coarse_us() >> 22;
 }
 
 /* Whether a new scan of a pool may start. It may use only half of the burst; the rest is for scans

@@ -93,6 +93,8 @@ HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *pin_ce
 		hf_pin_swap(pin_cell, pin, next);
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
+	else if (meta->kind != HF_KIND_ICMP_ERROR && hf_pin_state(pin) == HF_PIN_UDP_NEW)
+		hf_share_young_flow(meta->flow_hash);
 	to->backend = hf_pin_backend(pin);
 	to->is_guess = hf_pin_state(pin) == HF_PIN_TENTATIVE;
 }

@@ -32,6 +32,9 @@
  * the way. */
 #define LATE_AGE HF_AGE(HF_SILENT_AGE.tenths + 5 * HF_STAMPS_PER_SECOND)
 
+#define EXPORTED_STATES \
+	(1 << HF_PIN_ESTABLISHED | 1 << HF_PIN_UDP_NEW | 1 << HF_PIN_UDP | HF_RECORD_CLOSED_STATES)
+
 static enum hf_existing_pin classify_pin(const struct hf_sharing *s, struct hf_cell cell)
 {
 	const enum hf_pin_state state = hf_pin_state(cell.pin);
@@ -176,17 +179,16 @@ bool hf_sharing_offer(struct hf_sharing *s, const struct hf_offer *o)
  * whether it has become the flow's pin. */
 static bool offer_record(struct hf_sharing *s, enum hf_offer_kind kind, const struct hf_record *r)
 {
-	const struct hf_offer o = { .kind = kind,
+	const enum hf_pin_state state = r->key & HF_RECORD_STATE_MASK;
+	const struct hf_offer o = { .kind = state == HF_PIN_UDP_NEW ? HF_OFFER_TENTATIVE : kind,
 				    .flow_hash = hf_record_flow_hash(r),
 				    .backend = s->callbacks->backend_by_identity(s->context,
 										 r->backend),
-				    .state = r->key & HF_RECORD_STATE_MASK };
+				    .state = state };
 
 	/* This counts the records whose backend is unknown here. */
 	s->counters[HF_SHARING_RECORDS_STRANGE] += o.backend == HF_NO_BACKEND;
-	return o.backend &&
-	       (o.state == HF_PIN_ESTABLISHED || o.state == HF_PIN_UDP || hf_record_is_closed(r)) &&
-	       hf_sharing_offer(s, &o);
+	return o.backend && EXPORTED_STATES >> state & 1 && hf_sharing_offer(s, &o);
 }
 
 static enum hf_offer_kind classify_record(const struct hf_sharing *s,
@@ -214,7 +216,7 @@ static void backdate_replica(const struct hf_sharing *s, uint64_t flow_hash, str
 	if (late_ms < 0)
 		return;
 	cell = hf_cell_find(s, flow_hash);
-	if (cell.address && hf_pin_is_silent(cell.pin))
+	if (hf_pin_is_silent(cell.pin) && hf_pin_state(cell.pin) != HF_PIN_UDP_NEW)
 		hf_pin_swap(cell.address, cell.pin,
 			    hf_pin_with_idle(cell.pin, MIN(idle, HF_IDLE_OVERDUE)));
 }

@@ -28,6 +28,9 @@
 #define MARK_SILENT_S 15
 #define END_SEEN_MS   1500 /* the sweeper sees a connection's end within this time */
 
+/* The record of a UDP flow that is not established yet lives for 20 s only. */
+#define YOUNG_FLOW_AGE HF_AGE(HF_RECORD_LIFETIME.tenths - 20 * HF_STAMPS_PER_SECOND)
+
 /* The idle count with which an expired pin becomes a replica. It then lasts for two refreshes by
  * another node. One is not enough: owners ignore the first refresh of a flow that has become
  * silent, because that record is backdated to before the previous one. */
@@ -35,7 +38,8 @@
 
 _Static_assert(HF_PIN_STATES - 1 <= HF_RECORD_STATE_MASK,
 	       "a record has room for each state of a pin");
-_Static_assert(HF_RECORD_CLOSED_STATES == (1 << HF_PIN_CLOSING | 1 << HF_PIN_RESET),
+_Static_assert(HF_RECORD_CLOSED_STATES == (1 << HF_PIN_CLOSING | 1 << HF_PIN_RESET) &&
+		       HF_RECORD_YOUNG_STATE == HF_PIN_UDP_NEW,
 	       "syncd knows them");
 
 static uint64_t flow_hash_of_cell(const struct hf_sharing *s, struct hf_cell cell)
@@ -404,6 +408,10 @@ void hf_sharing_export_now(struct hf_sharing *s, uint64_t flow_hash, struct hf_m
 	const struct hf_cell cell = hf_cell_find(s, flow_hash);
 
 	s->now = now;
+	if (hf_pin_state(cell.pin) == HF_PIN_UDP_NEW) {
+		export_pin(s, cell, true, YOUNG_FLOW_AGE);
+		return;
+	}
 	if (!cell.address || !export_pin(s, cell, true, HF_AGE(0)))
 		return;
 	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_NOTHING);

@@ -11,6 +11,7 @@
  * - after a pass of the sweeper, and again every HF_REFRESH_MS;
  * - at once if it is an exception: its backend is not the Maglev table's;
  * - early, after HF_EARLY_EXPORT_MS, if its backend has no agent that could report the connection;
+ * - at a UDP flow's second datagram, in a short-lived record that becomes a tentative pin;
  * - again when the client closes a connection that has a record.
  *
  * Replicas are not exported, or their holders would keep each other's copies alive for ever. A

@@ -212,6 +212,21 @@ static void long_canary(void)
 	rehash_and_send();
 }
 
+/* Only UDP flows, since no TCP connection is shared that soon. */
+static void node_dies_after_second_datagram(void)
+{
+	for (uint32_t i = 0; i < CLIENTS; i++)
+		if (is_udp(i))
+			connect_client(i, true);
+	send_on_all();
+	for (int i = 0; i < 150 / TURN_MS; i++)
+		run_turn();
+	power_off(&w.nodes[0]);
+	w.serving &= ~FIRST_BACKEND;
+	run_calmly(3);
+	rehash_and_send();
+}
+
 static void start_canary_with_new_backend(void)
 {
 	w.canary = &w.nodes[0];
@@ -425,6 +440,7 @@ static const struct schedule {
 	{ CASE(change_long_after_rehash) },
 	{ CASE(nodes_replaced_after_removal) },
 	{ CASE(nodes_replaced_with_new_pool) },
+	{ CASE(node_dies_after_second_datagram) },
 	{ CASE(long_canary) },
 	{ CASE(rehash_during_canary) },
 	{ CASE(canary_rolled_back) },
