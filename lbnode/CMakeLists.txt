@@ -250,6 +250,7 @@ target_link_libraries(lbnode_network PUBLIC lbnode_persist lbnode_forwarding)
 
 # Keeps the maps true to plan and network.
 add_library(lbnode_forwarding STATIC
+    forwarding/change_notices.c
     forwarding/filters.c
     forwarding/forwarding.c
     forwarding/server_id_maps.c
@@ -268,7 +269,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/queries.c
     forwarding/rerouting.c)
 target_link_libraries(lbnode_forwarding PUBLIC lbnode_dataplane lbnode_homes_core lbnode_network_kernel
-                      holdfast_next_hop)
+                      lbnode_reach_core holdfast_next_hop)
 
 # The connection to syncd.
 add_library(lbnode_sync STATIC

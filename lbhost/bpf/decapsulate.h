@@ -10,7 +10,6 @@
 
 #include "lbhost/bpf/close_events.h"
 #include "lbhost/bpf/selftest.h"
-#include "lbhost/bpf/syn_filter.h"
 #include "lbhost/bpf/conn_sampling.h"
 #include "lib/packet/l2.h"
 #include "lib/packet/source.h"
@@ -287,6 +286,16 @@ HF_INLINE enum hf_parsed hf_parse_inner_segment(hf_context *ctx, const struct hf
 	    inner->protocol != IPPROTO_TCP)
 		return parsed;
 	return hf_parse_inner_ports(ctx, inner) == HF_PARSED_FLOW ? HF_PARSED_FLOW : parsed;
+}
+
+/* Not static, so that the verifier checks it only once. */
+__attribute__((noinline)) int hf_remember_syn(__u64 hash)
+{
+	struct hf_syn_filter *filter = bpf_map_lookup_elem(&syn_filter, &(__u32){ 0 });
+
+	if (filter)
+		hf_syn_filter_add(filter, hash, bpf_ktime_get_coarse_ns());
+	return 0;
 }
 
 /* Records a client's request for a service. */

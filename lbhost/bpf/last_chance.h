@@ -18,9 +18,16 @@
 #include "lbhost/bpf/conntrack.h"
 #include "lbhost/bpf/port_mapping.h"
 #include "lbhost/bpf/socket.h"
-#include "lbhost/bpf/syn_filter.h"
 #include "lib/packet/icmp.h"
 #include "lib/packet/tunnel.h"
+
+/* Not static, so that the verifier checks it only once. */
+__attribute__((noinline)) int hf_has_seen_syn(__u64 hash)
+{
+	const struct hf_syn_filter *filter = bpf_map_lookup_elem(&syn_filter, &(__u32){ 0 });
+
+	return filter && hf_syn_filter_has(filter, hash, bpf_ktime_get_coarse_ns());
+}
 
 /* Whether the flow has a socket other than a listener. The kernel then checks no SYN cookie. Not
  * static, so that it has a stack frame of its own. */

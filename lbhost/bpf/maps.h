@@ -5,6 +5,7 @@
 #define HF_LBHOST_BPF_MAPS_H
 
 #include "lib/packet/hook.h"
+#include "lbhost/bpf/syn_filter.h"
 #include "lbhost/bpf/types.h"
 #include "lib/packet/parse.h"
 #include "lib/packet/tcp_options.h"
@@ -62,6 +63,8 @@ HF_MAP(PERCPU_ARRAY, struct hf_tcp_options, 1) options_scratch SEC(".maps");
 /* Limits the rate of claims (messages to nodes, claim.h). Each cell has the time of its last claim,
  * and is selected by some bits of the token in the node's request. */
 HF_MAP(ARRAY, __u64, HF_HOST_CLAIM_CELLS) claimed SEC(".maps");
+
+HF_MAP(ARRAY, struct hf_syn_filter, 1) syn_filter SEC(".maps");
 
 HF_MAP(PERCPU_ARRAY, __u64, HF_HOST_COUNTER_END) counters SEC(".maps");
 

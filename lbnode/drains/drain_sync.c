@@ -76,9 +76,13 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 	HF_TIMED_STEP("sharing backends that only some nodes have");
 	const struct hf_kv_access access = hf_shared_access(drains->shared, hf_now());
 	struct hf_pools *pools = hf_forwarding_pools(drains->forwarding);
+	const bool is_cut_off =
+		hf_pools_has_peers(pools) && !hf_peers_reach_any(drains->forwarding);
 	uint32_t learned;
 
-	hf_pools_publish_new_backends(pools, !hf_peers_reach_any(drains->forwarding), &access);
+	hf_pools_repeat_notices(pools, is_cut_off, access.now);
+	if (hf_pools_publish_new_backends(pools, is_cut_off, &access))
+		hf_planner_reapply(drains->planner, access.now);
 	if (!hf_pools_has_peers(pools) ||
 	    access.now.ms - drains->backends_shared_at.ms < SHARE_BACKENDS_MS)
 		return;

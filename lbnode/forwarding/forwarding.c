@@ -38,10 +38,13 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 	f->backends = backends;
 	f->nexthops.network = &f->network;
 	f->pools = hf_pools_new(dataplane, backends, homes);
-	if (f->pools && hf_netlink_dump(netlink, &f->network) == 0)
-		return f;
-	hf_forwarding_delete(f);
-	return NULL;
+	if (!f->pools || hf_netlink_dump(netlink, &f->network)) {
+		hf_forwarding_delete(f);
+		return NULL;
+	}
+	f->pools->notices.send = hf_peers_send_notice;
+	f->pools->notices.context = f;
+	return f;
 }
 
 void hf_forwarding_set_interfaces(struct hf_forwarding *f, char *const *names, uint32_t count,

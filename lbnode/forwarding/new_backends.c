@@ -8,9 +8,8 @@
  * other nodes add it as draining: it keeps its flows, but gets no new ones from them. The KV entry
  * is therefore a struct hf_drain, with `still_serves` set.
  *
- * A membership (one backend in one pool) is new while its `new_since` is not 0. New TCP connections
- * avoid a new backend, until all nodes have the same Maglev table, or the KV entry has had time to
- * reach them.
+ * A membership (one backend in one pool) is new while its `new_since` is not 0: until all nodes
+ * have the same Maglev table, or the KV entry has had time to reach them.
  *
  * The change may also have given a service another pool. So an entry lists its pool's services, and
  * each other node also adds the backend to the pools that it uses for these services.
@@ -28,35 +27,6 @@
  * before. */
 #define STORE_LIMIT_FOR_NEW	    (HF_POOL_KV_ENTRIES_MAX / 2)
 #define STORE_LIMIT_FOR_ESTABLISHED (HF_POOL_KV_ENTRIES_MAX / 4)
-
-enum novelty { NOVELTY_UNKNOWN, NOVELTY_OLD, NOVELTY_NEW };
-
-static enum novelty find_novelty(const struct hf_pools *p, uint16_t pool, uint16_t backend)
-{
-	const struct hf_membership *member = hf_memberships_find(&p->memberships, pool, backend);
-
-	if (!p->has_peers || backend == HF_NO_BACKEND)
-		return NOVELTY_OLD;
-	return member && !hf_membership_has_left(member) && !member->new_since.ms ? NOVELTY_OLD
-										  : NOVELTY_NEW;
-}
-
-/* Sets HF_SLOT_NEW_BACKEND in the slots (Maglev buckets) whose backend other nodes may not know
- * yet, and clears it in the rest. */
-void hf_pools_mark_new_backends(const struct hf_pools *p, uint16_t pool, struct hf_slot *slots)
-{
-	uint8_t novelty[HF_MAX_BACKENDS] = { NOVELTY_UNKNOWN };
-	struct hf_slot *const end = slots + p->pool[pool].size;
-
-	for (struct hf_slot *slot = slots; slot < end; slot++) {
-		if (novelty[slot->backend] == NOVELTY_UNKNOWN)
-			novelty[slot->backend] = find_novelty(p, pool, slot->backend);
-		if (novelty[slot->backend] == NOVELTY_NEW)
-			slot->flags |= HF_SLOT_NEW_BACKEND;
-		else if (slot->flags & HF_SLOT_NEW_BACKEND)
-			slot->flags &= ~HF_SLOT_NEW_BACKEND;
-	}
-}
 
 /* Stores each pool's first few stateful services, for its KV entries. A cell with protocol 0 is
  * empty. */
@@ -90,39 +60,31 @@ static void publish_backend(const struct hf_pools *p, const struct hf_membership
 	*published_count += hf_publish_drain(&drain, HF_MS(kv->now.ms + ENTRY_LIFETIME_MS), kv);
 }
 
-/* Publishes the new backends, and ends their new state once the other nodes should know them.
- * `is_cut_off`: KV entries can't leave this node now, so that wait starts again. */
-void hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
+bool hf_pools_publish_new_backends(struct hf_pools *p, bool is_cut_off,
 				   const struct hf_kv_access *kv)
 {
-	bool has_changed[HF_MAX_POOLS] = { false };
+	struct hf_memberships *m = &p->memberships;
+	const bool was_cut_off = m->is_cut_off;
 	uint32_t published_count = 0;
 
-	if (!p->memberships.has_new)
-		return;
-	p->memberships.has_new = false;
-	for (uint32_t i = 1; i <= p->memberships.count; i++) {
-		struct hf_membership *member = &p->memberships.all[i];
-		const bool do_all_know = !p->has_peers || !hf_pools_differ(p, member->pool);
-
+	m->is_cut_off = is_cut_off;
+	if (!m->has_new)
+		return false;
+	m->has_new = false;
+	for (struct hf_membership *member = m->all + 1; member <= m->all + m->count; member++) {
 		if (!member->new_since.ms)
 			continue;
-		if (is_cut_off)
+		if (m->is_cut_off)
 			member->new_since = kv->now;
-		if (!do_all_know)
-			publish_backend(p, member, STORE_LIMIT_FOR_NEW, kv, &published_count);
-		/* The backend stops being new when all nodes have it, or its entry has had time to
-		 * reach them. */
-		if (do_all_know || kv->now.ms - member->new_since.ms >= HF_CHANGE_PROPAGATION_MS) {
+		else if (!p->has_peers || !hf_pools_differ(p, member->pool) ||
+			 kv->now.ms - member->new_since.ms >= HF_CHANGE_PROPAGATION_MS)
 			member->new_since.ms = 0;
-			has_changed[member->pool] = true;
-		} else {
-			p->memberships.has_new = true;
-		}
+		if (!member->new_since.ms)
+			continue;
+		publish_backend(p, member, STORE_LIMIT_FOR_NEW, kv, &published_count);
+		m->has_new = true;
 	}
-	for (uint32_t id = 0; id < p->homes->pool_end; id++)
-		if (has_changed[id] && p->pool[id].slots)
-			hf_pools_mark_new_backends(p, id, p->pool[id].slots);
+	return was_cut_off && !m->is_cut_off;
 }
 
 static bool does_any_pool_differ(const struct hf_pools *p)
@@ -172,7 +134,7 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 			   const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
 	struct hf_membership member = { pool, .state = HF_IN_POOL_DRAINING, .drain_end = until,
-					.is_down_elsewhere = drain->is_down, .new_since = now };
+					.is_down_elsewhere = drain->is_down };
 
 	if (!p->pool[pool].services.count || !hf_pools_differ(p, pool) ||
 	    is_in_plan(p, pool, &drain->backend))

@@ -8,6 +8,8 @@
 
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/forwarding/internal.h"
+#include "lbnode/forwarding/pools_internal.h"
+#include "lbnode/reach/core/vip_probe_frame.h"
 #include "lib/base/log.h"
 
 /* Replaces the table in memory, but preserves its keys. hf_peers_write() writes it to the map. */
@@ -43,6 +45,7 @@ int hf_forwarding_set_cluster(struct hf_forwarding *f, const struct hf_cluster_r
 		return err;
 	}
 	replace_cluster_table(f, &new_cluster);
+	hf_pools_set_nodes(f->pools, report, hf_now());
 	err = hf_peers_query_routes(f);
 	return err ? err : hf_forwarding_write(f);
 }
@@ -93,6 +96,20 @@ void hf_peers_claim_nexthops(struct hf_forwarding *f)
 static bool has_next_hop(const struct hf_forwarding *f, uint32_t i)
 {
 	return f->nexthops.entry[f->cluster.peer[i].nexthop].written.ifindex;
+}
+
+void hf_peers_send_notice(void *forwarding, uint32_t peer, uint32_t services)
+{
+	const struct hf_forwarding *f = forwarding;
+	const struct hf_resender *sender = &f->dataplane->resender;
+	const struct hf_backend *to = &f->cluster.peer[peer % HF_MAX_PEERS];
+	const struct hf_nexthop *hop = &sender->nexthops[to->nexthop];
+	uint8_t frame[HF_VIP_PROBE_FRAME_MAX];
+
+	if (to->nexthop && hop->ifindex)
+		hf_resender_send(
+			sender, hop, frame,
+			hf_notice_write_frame(frame, hop, to, services, f->pools->homes->flow_key));
 }
 
 bool hf_peers_reach_any(const struct hf_forwarding *f)

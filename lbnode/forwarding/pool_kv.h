@@ -10,6 +10,7 @@
 #ifndef HF_LBNODE_FORWARDING_POOL_KV_H
 #define HF_LBNODE_FORWARDING_POOL_KV_H
 
+#include "lbnode/cluster/core/report.h"
 #include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/homes/core/homes.h"
@@ -50,12 +51,19 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *pools, const struct hf_k
 uint32_t hf_pools_learn_backend_drains(struct hf_pools *pools, struct hf_backends *backends,
 				       const struct hf_kv_access *kv);
 
+/* change_notices.c */
+
+/* Sets the nodes that get change notices. */
+void hf_pools_set_nodes(struct hf_pools *pools, const struct hf_cluster_report *report,
+			struct hf_ms now);
+/* Call it on each tick. `is_cut_off`: nothing can reach the other nodes right now. */
+void hf_pools_repeat_notices(struct hf_pools *pools, bool is_cut_off, struct hf_ms now);
+
 /* new_backends.c */
 
-/* Publishes backends that other nodes may not have yet. New TCP connections avoid such a backend;
- * this also ends that wait once the other nodes should know it. Call it on each tick. `is_cut_off`:
- * KV entries can't leave this node right now. */
-void hf_pools_publish_new_backends(struct hf_pools *pools, bool is_cut_off,
+/* Publishes backends that other nodes may not have yet. Call it on each tick. Returns true if the
+ * caller must apply its plan again, because this node is no longer cut off. */
+bool hf_pools_publish_new_backends(struct hf_pools *pools, bool is_cut_off,
 				   const struct hf_kv_access *kv);
 /* Publishes all backends of pools that keep differing between nodes, since no node knows which
  * backends the others lack. */

@@ -206,7 +206,7 @@ void hf_pools_expire_change_flags(struct hf_pools *p, struct hf_ms now)
 			continue;
 		pool->changed_at.ms = 0;
 		for (uint32_t i = 0; i < pool->size; i++)
-			pool->slots[i].flags &= ~(HF_SLOT_RECENTLY_CHANGED | HF_SLOT_NEW_BACKEND);
+			pool->slots[i].flags &= ~HF_SLOT_RECENTLY_CHANGED;
 	}
 }
 

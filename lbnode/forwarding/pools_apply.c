@@ -126,9 +126,6 @@ static int stage_pool(struct hf_pools *p, const struct hf_plan_pool *pool,
 		err = stage_table(p, installed, pool, staged_pool);
 	if (err)
 		return err;
-	/* Flag the slots whose backend other nodes may not know yet. */
-	if (staged_pool->slots && installed->slots && p->memberships.all)
-		hf_pools_mark_new_backends(p, id, staged_pool->slots);
 	/* An empty name means that the id was free. */
 	if (!installed->name[0])
 		hf_pools_init_pool(p, id, pool->config);
@@ -398,6 +395,7 @@ int hf_pools_apply(struct hf_pools *p, const struct hf_plan *plan, struct hf_ms 
 	if (!p->first_applied_at.ms)
 		p->first_applied_at = now;
 	if (!err) {
+		hf_pools_announce_plan(p, plan, staged.pool_ids, staged.service_table, now);
 		count = find_successors(p, &staged, successors);
 		err = install_staged(p, &staged, now);
 	}

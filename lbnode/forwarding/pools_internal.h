@@ -61,6 +61,26 @@ struct installed_pool {
 	uint32_t reported_table_digest, reported_home_digest;
 	/* Since when nodes have had different tables for the pool. */
 	struct hf_disagreement disagreement;
+	/* The services, by hf_notice_index(), that change notices name, and until when at most. */
+	uint32_t notice_bits;
+	struct hf_ms notice_until;
+};
+
+struct hf_notified_peer {
+	uint64_t id;
+	struct hf_ms missing_since; /* 0: gossip hears the node */
+	struct hf_ms lags_until;    /* until then it may lack backends of any service */
+};
+
+/* The state of change_notices.c. */
+struct hf_change_notices {
+	/* `peer` is an index into the data plane's table of peers, which may lack that entry. */
+	void (*send)(void *context, uint32_t peer, uint32_t services);
+	void *context;
+	struct hf_notified_peer peer[HF_MAX_PEERS]; /* in the order of syncd's report */
+	uint32_t peer_count;
+	struct hf_ms changed_at; /* when a service last got a backend */
+	struct hf_ms sent_at;
 };
 
 struct hf_pools {
@@ -104,13 +124,16 @@ struct hf_pools {
 	struct hf_ms digests_published_at;
 	/* These find the pools whose tables, and whose homes, differ between nodes. */
 	struct hf_comparison table_comparison, home_comparison;
+	struct hf_change_notices notices;
 };
 
 void hf_pools_init_pool(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
 /* Returns the id of the pool with this name hash, or -1. */
 int hf_pools_find_by_hash(const struct hf_pools *pools, uint64_t name_hash);
-/* Sets or clears HF_SLOT_NEW_BACKEND in each of `slots`, the pool's current or next table. */
-void hf_pools_mark_new_backends(const struct hf_pools *pools, uint16_t pool, struct hf_slot *slots);
+/* Sends change notices for the services that get new backends by this plan, whose pools have the
+ * ids in `ids`. Call it before the plan's tables and `next`, its service table, are installed. */
+void hf_pools_announce_plan(struct hf_pools *pools, const struct hf_plan *plan, const uint16_t *ids,
+			    const struct hf_service_table *next, struct hf_ms now);
 /* Fills each pool's `services`. Call it after the service table is installed. */
 void hf_pools_collect_services(struct hf_pools *pools);
 /* Records which pools have UDP services. If `next` gives such a service another pool or affinity,

@@ -500,17 +500,6 @@ static void no_reset_comes_before_the_first_answer_of_any_backend(void **state)
 	assert_int_equal(count_pins(), 1);
 }
 
-static void the_home_stands_in_for_a_backend_that_is_too_new(void **state)
-{
-	struct frame syn;
-
-	(void)state;
-	harness_fill_slots(
-		&h, (struct hf_slot){ .backend = B, .home = A, .flags = HF_SLOT_NEW_BACKEND });
-	host_client_packet(&syn, 4, HF_TCP_SYN);
-	assert_string_equal(path_of(&syn), "A");
-}
-
 /* No list will name the flow, so the backend that keeps its packet gets a pin. */
 static void a_pool_without_homes_learns_from_returns(void **state)
 {
@@ -784,7 +773,6 @@ int main(void)
 		BY(the_whole_pool_is_tried_before_a_reset, "ipip"),
 		BY(no_reset_comes_while_a_backend_cannot_be_asked, "ipip"),
 		BY(no_reset_comes_before_the_first_answer_of_any_backend, "ipip"),
-		BY(the_home_stands_in_for_a_backend_that_is_too_new, "ipip"),
 		BY(a_pool_without_homes_learns_from_returns, "gue"),
 		BY(a_new_connection_does_not_follow_an_old_pin, "ipip"),
 		BY(syns_with_options_get_no_more_pins, "ipip"),

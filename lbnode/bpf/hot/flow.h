@@ -5,9 +5,9 @@
  * look-ups in the first part of this file.
  *
  * The flow's hash selects a slot in the pool's Maglev table. A new flow normally goes to that
- * slot's choice, slot->backend. It avoids a backend that this node can't reach, that other nodes
- * don't know yet, or that has a penalty for failing its clients. lbnode, the daemon, exports pins
- * to other nodes, so that they find such a flow, too.
+ * slot's choice, slot->backend. It avoids a backend that this node can't reach, or that has a
+ * penalty for failing its clients. lbnode, the daemon, exports pins to other nodes, so that they
+ * find such a flow, too.
  *
  * Some TCP connections need no pin, and go to the slot's second backend, its home. That relies on
  * lbhost, the agent on a backend, which can return (send back) a packet for which it has no socket.
@@ -219,22 +219,12 @@ HF_INLINE bool hf_is_backend_reachable(const struct hf_service *service, __u16 i
 	       hf_find_member_state(service, backend, id) != HF_IN_POOL_CUT_OFF;
 }
 
-/* Whether the slot's choice was added so recently that other nodes may lack it. Their search among
- * the backends would then miss a TCP connection on it. */
-HF_INLINE bool hf_is_choice_too_new(const struct hf_service *service, const struct hf_slot *slot)
-{
-	return slot->flags & HF_SLOT_NEW_BACKEND && service->protocol == IPPROTO_TCP &&
-	       has_returning_backends;
-}
-
 /* Returns the slot's choice if it can get a new flow from this node, or else HF_NO_BACKEND. Not
  * static, so that the verifier checks it only once. */
 __attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *service, __u32 slot_hash,
 						 __be16 port)
 {
-	const struct hf_slot *slot = service ? hf_find_slot(service, slot_hash) : NULL;
-	const __u16 id =
-		slot && !hf_is_choice_too_new(service, slot) ? slot->backend : HF_NO_BACKEND;
+	const __u16 id = service ? hf_slot_choice(service, slot_hash) : HF_NO_BACKEND;
 
 	return id && hf_is_backend_reachable(service, id) && !hf_is_penalised(service, port, id)
 		       ? id
@@ -261,34 +251,13 @@ __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *servic
 	return choice;
 }
 
-/* Returns the backend to use in place of a choice that is too new: the slot's home if that is
- * usable, or else a rehashed backend. With client affinity there is no rehash, and the choice is
- * used after all, since a client must not move twice. Not static, so that the verifier checks it
- * only once. */
-__attribute__((noinline)) __u32 hf_substitute_new_backend(const struct hf_service *service,
-							  const struct hf_slot *slot,
-							  __u32 slot_hash, __be16 port)
-{
-	const struct hf_backend *home = slot ? hf_find_backend(slot->home) : NULL;
-
-	if (!service || !slot)
-		return HF_NO_BACKEND;
-	if (home && home->nexthop &&
-	    hf_find_member_state(service, home, slot->home) == HF_IN_POOL_ACTIVE &&
-	    !hf_is_penalised(service, port, slot->home))
-		return slot->home;
-	return service->client_bits ? slot->backend
-				    : hf_rehash_choice(service, slot_hash, port, slot->backend);
-}
-
 /* Returns the backend for a new flow. That is its slot's choice, unless the choice is unreachable
- * from this node, has a penalty, or is too new. The flow then gets another backend, which other
- * nodes learn from its exported pin. */
+ * from this node, or has a penalty. The flow then gets another backend, which other nodes learn
+ * from its exported pin. */
 HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 slot_hash,
 					__be16 port)
 {
-	const struct hf_slot *slot = hf_find_slot(service, slot_hash);
-	const __u16 choice = slot ? slot->backend : HF_NO_BACKEND;
+	const __u16 choice = hf_slot_choice(service, slot_hash);
 
 	if (choice == HF_NO_BACKEND || service->is_stateless)
 		return choice;
@@ -297,9 +266,7 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 	if (!hf_is_backend_reachable(service, choice) ||
 	    slot_hash % HF_PENALTY_PARTS >= hf_penalty_share(service, port, choice))
 		return hf_rehash_choice(service, slot_hash, port, choice);
-	return hf_is_choice_too_new(service, slot)
-		       ? hf_substitute_new_backend(service, slot, slot_hash, port)
-		       : choice;
+	return choice;
 }
 
 /* Returns the slot's flags (enum hf_slot_flag). If any is set, a datagram without a pin is first

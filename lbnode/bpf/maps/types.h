@@ -239,7 +239,6 @@ enum hf_slot_flag {
 	/* Nodes may choose different backends. This flag is computed per packet (flow.h), and never
 	 * stored in a slot. */
 	HF_SLOT_NODES_DIFFER = 8,
-	HF_SLOT_NEW_BACKEND = 16, /* the choice is so new that other nodes may lack it */
 };
 
 /* One slot of a pool's Maglev table. It names two backends: its choice, `backend`, gets new flows,
@@ -348,7 +347,8 @@ struct hf_unreconciled_backends {
 /* A range of array indexes. It is read and written as one word. */
 union hf_span {
 	struct {
-		__u32 first : 20, count : 12;
+		/* `is_too_large`: the pool's backends do not fit, and `count` is 0. */
+		__u32 first : 19, is_too_large : 1, count : 12;
 	};
 	__u32 bits;
 };
@@ -454,6 +454,17 @@ struct hf_service {
 	__u32 table_size : 24; /* number of slots in the pool's table */
 	__u32 vip_bits : 8;    /* prefix length of the service's VIPs */
 };
+
+/* A change notice (forwarding/change_notices.c) names services by this many bits, and is in effect
+ * for this long. */
+#define HF_NOTICE_BITS 32
+#define HF_NOTICE_US   1000000
+
+/* Returns the number of the service's bit in a change notice, which is the same on all nodes. */
+HF_INLINE __u32 hf_notice_index(const struct hf_service *service)
+{
+	return (hf_address_hash(service->address) + service->port) * 0x9e3779b1U >> 27;
+}
 
 /* The bits of a marker cell's `id`. */
 enum hf_marker_flag {

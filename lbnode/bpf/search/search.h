@@ -68,7 +68,7 @@ struct hf_pool_scan {
 	 * next. */
 	__u32 last_host, next_host;
 	__u16 last_backend, next_backend; /* the backends on those two hosts; HF_NO_BACKEND: none */
-	bool is_incomplete; /* a backend that should return packets can't be tried just now */
+	bool is_incomplete; /* a backend that may have the connection can't be tried just now */
 };
 
 struct hf_search_facts {
@@ -216,7 +216,7 @@ HF_INLINE bool hf_can_deny(const struct hf_backend_facts *backend)
 }
 
 /* Whether the scan had to skip a backend that may have the connection, because it can't be tried
- * just now. That lasts some seconds at most. */
+ * just now, or is not known here yet. */
 HF_INLINE bool hf_has_skipped_backend(const struct hf_search_facts *f)
 {
 	return hf_risks_reset(f) && f->scan.is_incomplete;

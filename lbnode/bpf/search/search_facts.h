@@ -26,6 +26,10 @@
 /* The map `asked` records the last query for each flow. These bits of a cell hold the time in
  * ticks, and the others are those of the flow hash. */
 #define HF_QUERY_TIME_MASK ((HF_QUERY_TIME_CELLS << 8) - 1ULL)
+/* In a pool that is too large to scan, a flow waits this many ticks for a reset, about 3 s. By then
+ * its record has arrived, if it has one. The wait begins again after the second number. */
+#define HF_LARGE_POOL_WAIT_TICKS   22
+#define HF_LARGE_POOL_FORGET_TICKS 2048
 /* How long the cluster may need to agree again after a node has joined, left or become
  * unreachable. */
 #define HF_CONVERGENCE_NS 10000000000ULL
@@ -266,18 +270,57 @@ HF_INLINE union hf_span hf_returning_span_of(const struct hf_service *service)
 	return (union hf_span){ .bits = *(const volatile __u32 *)&span->bits };
 }
 
+/* Whether the flow's first failed search was only a moment ago. Its time is stored in `asked`,
+ * under another key than the flow's queries. */
+__attribute__((noinline)) int hf_is_failure_recent(__u64 flow_hash)
+{
+	const __u64 key = flow_hash ^ 0x5555555555555555ULL;
+	__u64 now, *first = hf_query_cell_if_older(key, HF_LARGE_POOL_FORGET_TICKS, &now);
+
+	if (first)
+		*(volatile __u64 *)first = now;
+	return !hf_query_cell_if_older(key, HF_LARGE_POOL_WAIT_TICKS, &now);
+}
+
+/* Whether the connection may be on a backend that no scan reaches: one that another node has just
+ * got, or any of a pool that is too large. A connection's own backend being down is a better
+ * explanation than the latter, and a failover than either. */
+__attribute__((noinline)) int hf_may_be_beyond_scan(const struct hf_search_facts *f,
+						    const struct hf_service *service)
+{
+	const struct hf_packet_meta *meta = hf_current_packet();
+	const struct hf_backend_facts *likely;
+	__u64 index;
+
+	if (!f || !service || !meta || has_failed_over[service->pool & (HF_MAX_POOLS - 1)])
+		return false;
+	index = hf_notice_index(service);
+	HF_OPAQUE(index);
+	if (hf_coarse_us() < notice_until_us[index % HF_NOTICE_BITS])
+		return true;
+	likely = f->pin ? &f->pinned : &f->home;
+	return hf_returning_span_of(service).is_too_large &&
+	       !(likely->id && likely->member_state >= HF_IN_POOL_DOWN) &&
+	       hf_is_failure_recent(meta->flow_hash);
+}
+
 /* Fills f->scan, whose `last_host` must be set. There is no scan beyond the rate limit, nor while
  * lbnode is gone, since only lbnode removes dead backends. */
 __attribute__((noinline)) int hf_read_pool_scan(struct hf_search_facts *f,
 						const struct hf_service *service)
 {
 	union hf_span span;
+	bool is_skipped;
 
-	if (!f || !service || (!f->scan.last_host && !hf_may_scan_pool()) ||
-	    hf_is_lbnode_stalled_for(HF_LBNODE_GONE_MS))
+	if (!f || !service)
 		return 0;
 	span = hf_returning_span_of(service);
-	for (__u32 i = 0; i < HF_RETURNING_PER_POOL && i < span.count; i++)
+	is_skipped = (!f->scan.last_host && !hf_may_scan_pool()) ||
+		     hf_is_lbnode_stalled_for(HF_LBNODE_GONE_MS);
+	if (f->was_returned || f->has_search_just_failed)
+		f->scan.is_incomplete =
+			(is_skipped && span.count > 1) || hf_may_be_beyond_scan(f, service);
+	for (__u32 i = 0; !is_skipped && i < HF_RETURNING_PER_POOL && i < span.count; i++)
 		hf_scan_visit_backend(f, service, span.first + i);
 	return 0;
 }

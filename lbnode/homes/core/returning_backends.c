@@ -9,10 +9,6 @@
  */
 #include "lbnode/homes/core/returning_backends.h"
 
-#include "lib/config/config.h"
-
-_Static_assert(HF_RETURNING_PER_POOL == HF_CONFIG_GUARANTEED_BACKENDS, "lbctl warns of this limit");
-
 static bool may_return_packets(const struct hf_membership *member, const struct hf_agents *agents)
 {
 	return member->backend && member->state != HF_IN_POOL_REMOVED &&
@@ -34,8 +30,9 @@ void hf_returning_backends_write(struct hf_returning_backends *returning, uint32
 		counts[memberships->all[i].pool] +=
 			may_return_packets(&memberships->all[i], agents);
 	for (uint32_t pool = 0; pool < pool_end; pool++) {
-		if (counts[pool] > HF_RETURNING_PER_POOL ||
-		    used + counts[pool] > HF_RETURNING_TOTAL)
+		spans[pool].is_too_large = counts[pool] > HF_RETURNING_PER_POOL ||
+					   used + counts[pool] > HF_RETURNING_TOTAL;
+		if (spans[pool].is_too_large)
 			counts[pool] = 0;
 		spans[pool].first = returning->active_half * HF_RETURNING_TOTAL + used;
 		used += counts[pool];

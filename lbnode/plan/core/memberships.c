@@ -112,7 +112,6 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	const bool is_new = !membership || membership->state != HF_IN_POOL_DRAINING;
 	bool has_changed;
 
-	m->has_new |= is_new;
 	m->has_down_elsewhere |= drain->is_down_elsewhere;
 	if (!membership)
 		return !hf_memberships_add(m, drain);
@@ -127,8 +126,6 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	membership->is_overdue = false;
 	membership->drain_end = drain->drain_end;
 	membership->is_down_elsewhere = drain->is_down_elsewhere;
-	if (is_new)
-		membership->new_since = drain->new_since;
 	return has_changed;
 }
 
@@ -338,6 +335,9 @@ static void compare_with_old_set(struct hf_memberships *m, const struct hf_membe
 		else if (membership->is_in_plan)
 			membership->new_since = now;
 		m->has_new |= membership->new_since.ms != 0;
+		if (m->is_cut_off && membership->new_since.ms &&
+		    membership->state == HF_IN_POOL_ACTIVE)
+			membership->state = HF_IN_POOL_CUT_OFF;
 	}
 }
 
@@ -348,7 +348,8 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const struct hf_pool_successor *successors, uint32_t successor_count,
 			 struct hf_ms now)
 {
-	struct hf_memberships rebuilt = { .has_down_elsewhere = m->has_down_elsewhere };
+	struct hf_memberships rebuilt = { .has_down_elsewhere = m->has_down_elsewhere,
+					  .is_cut_off = m->is_cut_off };
 	int64_t until = now.ms + plan->config->timeouts.drain_ms;
 	uint32_t first_successor[HF_MAX_POOLS]; /* by pool id: its first index in `successors` */
 	int err = 0;

@@ -83,9 +83,11 @@ hf_membership_dataplane_state(const struct hf_membership *membership)
 struct hf_memberships {
 	struct hf_membership *all; /* index 0 is unused */
 	uint32_t count, capacity;
-	struct hf_hash_table index;	 /* of `all`, by pool and backend */
-	bool has_new;			 /* some membership may have `new_since` set */
-	bool has_down_elsewhere;	 /* some membership may have `is_down_elsewhere` set */
+	struct hf_hash_table index; /* of `all`, by pool and backend */
+	bool has_new;		    /* some membership may have `new_since` set */
+	bool has_down_elsewhere;    /* some membership may have `is_down_elsewhere` set */
+	/* Set by the caller: no other node can be told of a new backend, so new flows avoid it. */
+	bool is_cut_off;
 	uint32_t first[HF_MAX_BACKENDS]; /* by backend id: index of its first membership; 0: none */
 };
 

@@ -7,6 +7,7 @@
 #include <string.h>
 
 #include "lbnode/bpf/hot/outer.h"
+#include "lbnode/bpf/maps/backend_entry.h"
 #include "lib/packet/flow_hash.h"
 
 /* The maximum size of the TCP or UDP header plus the payload, in 32-bit words. */
@@ -83,4 +84,20 @@ size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 	memcpy(frame, ethernet, l2_length);
 	memcpy(frame + l2_length, packet, header_length + length);
 	return l2_length + header_length + length;
+}
+
+size_t hf_notice_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf_nexthop *hop,
+			     const struct hf_backend *peer, uint32_t services,
+			     struct hf_sip_key key)
+{
+	struct hf_vip_probe_packet notice = {
+		.source = hf_backend_entry_address(peer),
+		.destination = { hf_backend_entry_address(peer), HF_GUE_PORT, IPPROTO_UDP },
+		.payload = { .session = services,
+			     .router = HF_ROUTERS_MAX,
+			     .kind = HF_VIP_PROBE_NOTICE },
+	};
+
+	memcpy(notice.source.word, peer->source, sizeof(notice.source.word));
+	return hf_vip_probe_write_frame(frame, hop, &notice, key);
 }

@@ -18,6 +18,7 @@ void start_lbhost(uint16_t b, bool has_lbhost)
 	h->is_stopped = false;
 	h->ticket = 1 + below(1000000);
 	h->changes = 0;
+	memset(&h->syns, 0, sizeof(h->syns));
 	memset(h->sockets_of, 0, sizeof(h->sockets_of));
 }
 
@@ -109,6 +110,8 @@ void run_backend(uint16_t b)
 		h->last_down = w.turn;
 	if (h->kind == UNRELIABLE)
 		misbehave(b);
+	if (h->sends_cookies ? !below(SECONDS(20)) : happens(100))
+		h->sends_cookies = !h->sends_cookies;
 	if (happens(300))
 		flush_conntrack(b);
 	if (happens(100)) /* dead sockets time out */
@@ -119,7 +122,9 @@ void run_backend(uint16_t b)
 
 uint32_t accept_syn(uint16_t b, const struct packet *syn)
 {
-	const struct client *c = &w.client[syn->client];
+	struct client *c = &w.client[syn->client];
+	const struct hf_packet flow = flow_of(c->tuple);
+	const uint64_t hash = hf_syn_hash(&flow, syn->numbers.sequence);
 	const uint32_t service = syn->client % SERVICES,
 		       first = hf_hash_mix64(c->connection << 8 | b);
 	const uint32_t early = c->has_fast_open ? 1000 : 0;
@@ -134,7 +139,14 @@ uint32_t accept_syn(uint16_t b, const struct packet *syn)
 		.end = { HF_TCP_HALF_OPEN, syn->numbers.sequence, 65535, first + early,
 			 .max_unacked = early },
 		.is_hidden = h->hides[service],
+		/* Two answers with the same cookie would both lead to a connection. */
+		.is_cookie = h->sends_cookies && h->kind != BEHIND_NAT && !h->hides[service] &&
+			     c->state != SYN_LOST,
 	};
+	hf_syn_filter_add(&h->syns, hash, NOW.ms * 1000000);
+	c->cookie_syn = h->socket[syn->client].is_cookie ? hash : 0;
+	if (c->cookie_syn)
+		return first;
 	h->sockets_of[service] |= h->hides[service] ? HF_SOCKETS_HIDDEN : HF_SOCKETS_VISIBLE;
 	h->has_hidden |= h->hides[service];
 	h->changes += h->sockets_of[service] != before;
@@ -151,9 +163,10 @@ void take_packet(uint16_t b, const struct packet *packet)
 {
 	struct socket *s = &w.backend[b].socket[packet->client];
 
+	w.client[packet->client].cookie_syn = 0;
 	s->active = w.turn;
 	s->was_picked_up |= s->is_untracked;
-	s->is_untracked = false;
+	s->is_untracked = s->is_cookie = false;
 	s->end.phase = HF_TCP_OPEN;
 	s->end.receive_next = w.client[packet->client].sequence;
 	if (packet->tcp_flags & (HF_TCP_FIN | HF_TCP_RST) &&
@@ -161,6 +174,12 @@ void take_packet(uint16_t b, const struct packet *packet)
 		close_socket(&w.backend[b], s);
 		s->end.phase = packet->tcp_flags & HF_TCP_RST ? HF_TCP_UNCERTAIN : HF_TCP_CLOSED;
 	}
+}
+
+static bool keeps_cookie_ack(uint16_t b, const struct client *c)
+{
+	return c->cookie_syn &&
+	       hf_syn_filter_has(&w.backend[b].syns, c->cookie_syn, NOW.ms * 1000000);
 }
 
 /* Whether it keeps a packet that it is asked to return. */
@@ -171,8 +190,9 @@ bool keeps_packet(uint16_t b, const struct packet *packet)
 
 	if (!w.backend[b].has_lbhost || packet->tcp_flags & HF_TCP_SYN)
 		return true;
-	return s->tuple == w.client[packet->client].tuple &&
-	       hf_segment_matches(&end, packet->numbers);
+	if (end.phase == HF_TCP_ABSENT || s->tuple != w.client[packet->client].tuple)
+		return keeps_cookie_ack(b, &w.client[packet->client]);
+	return hf_segment_matches(&end, packet->numbers);
 }
 
 /* A packet that it has kept may fit an earlier connection's socket by chance. The kernel drops that

@@ -29,7 +29,7 @@ static void merge(struct hf_kv_store *to, const struct hf_kv_store *from)
 
 static bool is_connected(const struct node *n)
 {
-	return n->state != NODE_OFF && !is_cut_off(n);
+	return gossips(n) && !is_cut_off(n);
 }
 
 void carry_notices(void)

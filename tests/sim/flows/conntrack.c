@@ -49,7 +49,7 @@ struct hf_tcp_state visible_end(const struct backend *h, const struct socket *s)
 
 	if (h->kind == BEHIND_NAT)
 		return hf_ct_to_tcp_state(&entry);
-	return !s->connection || s->closed || s->is_hidden
+	return !s->connection || s->closed || s->is_hidden || s->is_cookie
 		       ? (struct hf_tcp_state){ .phase = HF_TCP_ABSENT }
 		       : s->end;
 }

@@ -64,9 +64,18 @@ void draw_events(void)
 static bool may_leave(void)
 {
 	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
-		if (n->state != NODE_UP || n->is_agent_stopped || w.turn - n->since < SECONDS(10))
+		if (n->state != NODE_UP || n->is_agent_stopped || n->alone_until ||
+		    w.turn - n->since < SECONDS(10))
 			return false;
 	return w.node_count > 1;
+}
+
+static void power_on(struct node *n)
+{
+	if (w.is_calm || below(2))
+		boot_node(n);
+	else
+		boot_node_alone(n, SECONDS(5) + below(SECONDS(30)));
 }
 
 void change_state(struct node *n)
@@ -75,7 +84,10 @@ void change_state(struct node *n)
 
 	if (n->state == NODE_OFF) {
 		if (has_waited && (w.is_calm || !below(SECONDS(10))))
-			boot_node(n);
+			power_on(n);
+	} else if (n->alone_until) {
+		if (w.turn >= n->alone_until)
+			join_cluster(n);
 	} else if (n->state == NODE_DRAINING) {
 		if (has_waited && (w.is_calm || !below(SECONDS(5))))
 			power_off(n);

@@ -58,6 +58,8 @@ static struct message *add_message(struct node *from)
 
 static void deliver_record(struct node *n, const struct hf_record *r)
 {
+	if (n->alone_until)
+		return;
 	if (is_cut_off(n))
 		*add_message(NULL) = (struct message){ .to = n, .record = *r };
 	else if (has_agent(n))
@@ -74,7 +76,8 @@ bool hf_sync_client_export(struct hf_sync_client *client, const struct hf_record
 
 void hf_sync_client_query(struct hf_sync_client *client, const struct hf_flow_query *query)
 {
-	add_message(client->callbacks.context)->question = *query;
+	if (client->status.connected)
+		add_message(client->callbacks.context)->question = *query;
 }
 
 bool hf_sync_client_flush(struct hf_sync_client *client)
@@ -140,6 +143,7 @@ static void send_owners(struct node *n)
 	n->maps.cluster = next;
 	n->maps.nodes_changed = NOW;
 	hf_flows_set_cluster(n->flows, &news, &next);
+	hf_pools_set_nodes(n->pools, &news, NOW);
 }
 
 /* By rendezvous hashing. Returns UINT16_MAX if no node is left. */
@@ -183,7 +187,7 @@ static void change_owners(void)
 				hf_shard_set_add(&lost, shard);
 	}
 	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
-		if (!has_agent(n))
+		if (!has_agent(n) || !gossips(n))
 			continue;
 		send_owners(n);
 		hf_sharing_reexport(&n->flows->sharing, &lost);
@@ -211,6 +215,8 @@ void start_gossip(void)
 
 void connect_to_syncd(struct node *n)
 {
+	if (n->alone_until)
+		return;
 	n->sync.callbacks.context = n;
 	n->sync.status.has_other_owners = w.node_count > 1;
 	n->sync.status.connected = n->flows->sharing.can_export = true;
@@ -265,7 +271,7 @@ void run_gossip(void)
 	for (uint32_t i = 0; i < w.node_count; i++) {
 		struct node *n = &w.nodes[i];
 
-		if (w.turn - n->since != GOSSIP)
+		if (w.turn - n->since != GOSSIP || n->alone_until)
 			continue;
 		n->is_owner = n->state == NODE_UP;
 		news.node[i].gone = n->state == NODE_OFF;

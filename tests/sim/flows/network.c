@@ -2,6 +2,7 @@
 /* Carries a client's packet from host to host, until a backend keeps it. */
 #include <string.h>
 
+#include "lbnode/reach/core/vip_probe_frame.h"
 #include "lib/base/mix.h"
 #include "tests/frame.h"
 #include "tests/sim/flows/world.h"
@@ -9,17 +10,24 @@
 #define HEADROOM  258 /* aligns the IP header */
 #define HOPS_MOST 200
 
-/* A node announces when it has had time to fetch the lists. */
-static bool announces(const struct node *n)
+/* A node announces when it has had time to fetch the lists. Without gossip, it marks its routes as
+ * a last resort. Routers ignore that for the connections that must survive anyway. */
+static bool announces(const struct node *n, uint32_t tuple)
 {
-	return n->state == NODE_UP && w.turn - n->since >= SECONDS(3);
+	const bool has_waited = w.turn - n->since >= SECONDS(3);
+
+	if (n->state != NODE_UP)
+		return false;
+	if (n->alone_until)
+		return has_waited && is_kept_by_lbhost(tuple % CLIENTS);
+	return has_waited || (n->was_alone && is_kept_by_lbhost(tuple % CLIENTS));
 }
 
 struct node *route_tuple(uint32_t tuple)
 {
 	uint32_t at = hf_hash_mix64(w.router_seed + tuple) % w.node_count;
 
-	for (uint32_t i = 0; i < w.node_count && !announces(&w.nodes[at]); i++)
+	for (uint32_t i = 0; i < w.node_count && !announces(&w.nodes[at], tuple); i++)
 		at = (at + 1) % w.node_count;
 	return &w.nodes[at];
 }
@@ -101,8 +109,26 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame)
 	for (int pool = 0; pool < POOLS; pool++) {
 		n->maps.slots[pool] = n->pools->pool[pool].slots;
 		n->maps.summary[pool] = n->homes->pool[pool].summary;
+		if (w.has_unscanned_pools)
+			n->maps.askable_backends.of_pool[pool] =
+				(union hf_span){ .is_too_large = true };
 	}
 	return run_xdp(&n->maps, frame, NOW);
+}
+
+void carry_change_notice(void *sender, uint32_t peer, uint32_t services)
+{
+	const struct node *from = sender;
+	const struct hf_backend *entry = &from->maps.cluster.peer[peer];
+	struct xdp_frame frame = { .data = frame.room + HEADROOM };
+	struct node *to = &w.nodes[peer - 1];
+
+	if (!entry->encapsulation || is_cut_off(from) || is_cut_off(to))
+		return;
+	frame.data_end = frame.data + hf_notice_write_frame(frame.data,
+							    &(struct hf_nexthop){ .macs = { 2 } },
+							    entry, services, from->homes->flow_key);
+	must(!pass_node(to, &frame), "a change notice is not forwarded");
 }
 
 uint16_t carry_packet(struct node *n, const struct packet *packet)

@@ -41,6 +41,11 @@ bool has_agent(const struct node *n)
 	return n->state != NODE_OFF && !n->is_agent_stopped;
 }
 
+bool gossips(const struct node *n)
+{
+	return n->state != NODE_OFF && !n->alone_until;
+}
+
 /* The backend on the same machine; 0: none. */
 static uint16_t own_backend(const struct node *n)
 {
@@ -51,7 +56,7 @@ static uint16_t own_backend(const struct node *n)
 
 static uint32_t wanted_members(const struct node *n, uint16_t pool)
 {
-	if (n->keeps_config)
+	if (n->keeps_config || n->alone_until)
 		return n->members[pool];
 	if (pool)
 		return w.serving_second;
@@ -218,7 +223,9 @@ static void spread_backends(struct node *n)
 	const struct hf_kv_access access = access_board(n);
 	struct hf_flows *flows = n->flows;
 
-	hf_pools_publish_new_backends(n->pools, is_cut_off(n), &access);
+	hf_pools_repeat_notices(n->pools, is_cut_off(n), NOW);
+	if (hf_pools_publish_new_backends(n->pools, is_cut_off(n), &access))
+		apply_config(n);
 	if (w.turn % 4)
 		return;
 	hf_pools_publish_all_backends(n->pools, &access);
@@ -277,6 +284,7 @@ void start_agent(struct node *n)
 	n->backend_end = 1;
 	n->maps.rings = &n->dataplane.rings;
 	forget_comparisons(n->pools);
+	n->pools->notices = (struct hf_change_notices){ .send = carry_change_notice, .context = n };
 	load_config(n);
 	hf_flows_init(flows, &needs, n->node_config);
 	if (w.has_long_cycles)
@@ -302,10 +310,8 @@ static void set_state(struct node *n, enum node_state state)
 	n->since = w.turn;
 }
 
-/* A new machine, which has nothing but the present configuration. */
-void boot_node(struct node *n)
+static void start_machine(struct node *n)
 {
-	memset(n, 0, sizeof(*n));
 	n->maps.address = ADDRESS_OF(host_of_node(n));
 	for (int id = 0; id < BACKENDS; id++)
 		n->maps.share[id] = NO_PENALTY;
@@ -324,12 +330,41 @@ void boot_node(struct node *n)
 	n->forwarding = calloc(1, sizeof(*n->forwarding));
 	n->homes = hf_all_homes_new();
 	n->pools = n->homes ? hf_pools_new(&n->dataplane, n->backends, n->homes) : NULL;
-	n->board = hf_kv_store_new(1);
 	if (!n->board || !n->backends || !n->forwarding || !n->pools)
 		abort();
 	n->forwarding->pools = n->pools;
 	set_state(n, NODE_UP);
 	start_agent(n);
+}
+
+/* A new machine, which has nothing but the present configuration. */
+void boot_node(struct node *n)
+{
+	hf_kv_store_free(n->board);
+	memset(n, 0, sizeof(*n));
+	n->board = hf_kv_store_new(1);
+	start_machine(n);
+}
+
+void boot_node_alone(struct node *n, int64_t turns)
+{
+	struct hf_kv_store *board = n->board;
+	const uint32_t members[POOLS] = { n->members[0], n->members[1] };
+
+	memset(n, 0, sizeof(*n));
+	n->board = board;
+	memcpy(n->members, members, sizeof(members));
+	n->alone_until = w.turn + turns;
+	n->was_alone = true;
+	start_machine(n);
+}
+
+void join_cluster(struct node *n)
+{
+	n->alone_until = 0;
+	n->agent_started = w.turn;
+	set_state(n, NODE_UP);
+	connect_to_syncd(n);
 }
 
 void drain_node(struct node *n)
@@ -341,7 +376,6 @@ void power_off(struct node *n)
 {
 	if (n->state == NODE_OFF)
 		return;
-	hf_kv_store_free(n->board);
 	hf_pools_delete(n->pools);
 	hf_all_homes_delete(n->homes);
 	hf_backends_delete(n->backends);
@@ -363,7 +397,8 @@ static void move_homes(struct node *n)
 	uint64_t homes = n->told[AGO(GOSSIP)];
 
 	for (const struct node *other = w.nodes; other < w.nodes + w.node_count; other++) {
-		if (other == n || (other->state == NODE_OFF && w.turn - other->since > GOSSIP))
+		if (other == n || n->alone_until || other->alone_until ||
+		    (other->state == NODE_OFF && w.turn - other->since > GOSSIP))
 			continue;
 		ids[others.count++] = host_of_node(other);
 		if (other->tables[AGO(GOSSIP)] != tables)

@@ -123,6 +123,9 @@ void note_lost_packet(uint32_t client)
 		c->stalled_since = w.turn;
 		of_seed.count[STALLED] += w.way == BY_DEFAULT;
 	}
+	/* A node without gossip can only wait. */
+	if (route_tuple(c->tuple)->alone_until)
+		c->stalled_since = w.turn;
 	/* Its client gives up. */
 	if (w.turn - MAX(c->stalled_since, w.last_outage) > most) {
 		note_broken(client, 0);

@@ -76,6 +76,7 @@ void start_world(unsigned long seed, struct layout layout, enum way way)
 	w.backend_end = layout.has_large_pool ? BACKENDS : FEW_BACKENDS;
 	w.node_count = layout.nodes;
 	w.has_long_cycles = layout.has_long_cycles;
+	w.has_unscanned_pools = layout.has_unscanned_pools;
 	w.nodes = aligned_alloc(_Alignof(struct node), w.node_count * sizeof(*w.nodes));
 	must(w.nodes, "there is memory");
 	memset(w.nodes, 0, w.node_count * sizeof(*w.nodes));
@@ -90,8 +91,10 @@ void start_world(unsigned long seed, struct layout layout, enum way way)
 
 void stop_world(void)
 {
-	for (uint32_t i = 0; i < w.node_count; i++)
+	for (uint32_t i = 0; i < w.node_count; i++) {
 		power_off(&w.nodes[i]);
+		hf_kv_store_free(w.nodes[i].board);
+	}
 	for (uint16_t b = 1; b < w.backend_end; b++)
 		hf_nat_table_clear(&w.backend[b].nat);
 	free(w.nodes);

@@ -4,6 +4,7 @@
 #define HF_TESTS_SIM_FLOWS_WORLD_H
 
 #include "lbhost/bpf/conntrack_state.h"
+#include "lbhost/bpf/syn_filter.h"
 #include "lbhost/lists/nat_connections.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
@@ -44,6 +45,7 @@ struct socket {
 	int64_t opened, active, closed; /* turns; 0: not yet */
 	struct hf_tcp_state end;
 	bool is_hidden;
+	bool is_cookie;	    /* the kernel has only sent a SYN cookie, and has no socket yet */
 	bool is_untracked;  /* behind NAT, whose entry is lost */
 	bool was_picked_up; /* and was made again */
 	bool was_listed;
@@ -63,9 +65,10 @@ struct layout {
 	uint32_t nodes;
 	enum backend_kind kind; /* BACKEND_KINDS: each backend is of any reliable kind */
 	bool has_large_pool;
-	bool has_second_pool;	 /* of the same machines, for the second TCP service */
-	bool has_long_cycles;	 /* nodes sweep as if they had millions of pins */
-	bool are_nodes_backends; /* the first node is also the first backend, and so on */
+	bool has_unscanned_pools; /* as if they had too many backends */
+	bool has_second_pool;	  /* of the same machines, for the second TCP service */
+	bool has_long_cycles;	  /* nodes sweep as if they had millions of pins */
+	bool are_nodes_backends;  /* the first node is also the first backend, and so on */
 };
 
 enum lists { LISTS_TRUE, LISTS_BLOCKED, LISTS_OTHERS_TOO, LISTS_ENDLESS };
@@ -85,7 +88,9 @@ struct backend {
 	bool has_hidden; /* at any time; nodes can't know when those sockets end */
 	uint32_t ticket, sockets_of[TCP_SERVICES];
 	uint8_t changes;
-	uint32_t share; /* of new flows, by a penalty (lbnode/bpf/maps/penalties.h) */
+	uint32_t share;	    /* of new flows, by a penalty (lbnode/bpf/maps/penalties.h) */
+	bool sends_cookies; /* all backends share the secret */
+	struct hf_syn_filter syns;
 	struct hf_nat_table nat;
 	struct socket socket[CLIENTS];
 };
@@ -116,6 +121,10 @@ struct node {
 	struct fetch fetch[BACKENDS]; /* by this node's id of the backend */
 	enum node_state state;
 	bool is_owner;
+	/* It has booted with its old disk, and a firewall drops its gossip until this turn; or 0.
+	 */
+	int64_t alone_until;
+	bool was_alone;
 	bool keeps_config;     /* it is left out of changes of the pool */
 	int64_t since;	       /* it has been in this state */
 	bool is_agent_stopped; /* its data plane still gets packets, as with static routes */
@@ -143,6 +152,7 @@ struct client {
 	bool leaves_unshared_pin, follows_unshared; /* this flow; an earlier one with its ports */
 	bool has_stray_syn;			    /* its first SYN went to another backend */
 	bool has_fast_open;
+	uint64_t cookie_syn; /* the hash of its SYN, if that was answered with a cookie; or 0 */
 	bool is_half_closed; /* it has sent its FIN, and still receives */
 	/* It moved during its handshake, or its node died before `shared_by`. */
 	bool was_never_shared;
@@ -173,7 +183,7 @@ extern struct world {
 	int64_t last_outage;	 /* of a route, a machine or an agent, that nodes could not avoid */
 	uint32_t serving, down;	 /* a bit for each backend: by the configuration, and by checks */
 	uint32_t serving_second; /* the same for the second pool; 0: there is none */
-	bool has_long_cycles;
+	bool has_long_cycles, has_unscanned_pools;
 	bool has_node_without_lbnode; /* so tables can't be compared pool by pool */
 	const struct node *canary;
 	uint32_t canary_change; /* the bits in which its configuration differs */
@@ -226,6 +236,7 @@ bool is_cut_off(const struct node *n); /* from the other nodes */
 bool has_route(const struct node *n, uint32_t host);
 bool reaches_backend(const struct node *n, uint16_t b);
 uint32_t find_lost_routes(void); /* of all nodes */
+void carry_change_notice(void *sender, uint32_t peer, uint32_t services);
 /* Returns the backend whose kernel gets the packet; 0: it is dropped. */
 uint16_t carry_packet(struct node *n, const struct packet *packet);
 
@@ -242,6 +253,9 @@ void ask_backend(struct node *n, uint16_t id);
 
 /* nodes.c */
 void boot_node(struct node *n);
+void boot_node_alone(struct node *n, int64_t turns);
+void join_cluster(struct node *n);
+bool gossips(const struct node *n);
 void start_agent(struct node *n);
 void stop_agent(struct node *n, int64_t turns);
 bool has_agent(const struct node *n);
