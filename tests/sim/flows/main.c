@@ -65,7 +65,6 @@ static struct layout choose_layout(const struct sim_seeds *options, unsigned lon
 	return (struct layout){ .nodes = options->nodes ?: 2 + round % 5,
 				.kind = seed % (BACKEND_KINDS + 1),
 				.has_large_pool = (seed + round) % 2,
-				.has_unscanned_pools = getenv("UNSCANNED"),
 				.has_second_pool = round % 4 >= 2,
 				.has_long_cycles = round % 7 >= 4,
 				.are_nodes_backends = (seed + round) % 3 == 1 };

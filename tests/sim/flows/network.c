@@ -109,9 +109,6 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame)
 	for (int pool = 0; pool < POOLS; pool++) {
 		n->maps.slots[pool] = n->pools->pool[pool].slots;
 		n->maps.summary[pool] = n->homes->pool[pool].summary;
-		if (w.has_unscanned_pools)
-			n->maps.askable_backends.of_pool[pool] =
-				(union hf_span){ .is_too_large = true };
 	}
 	return run_xdp(&n->maps, frame, NOW);
 }

@@ -76,7 +76,6 @@ void start_world(unsigned long seed, struct layout layout, enum way way)
 	w.backend_end = layout.has_large_pool ? BACKENDS : FEW_BACKENDS;
 	w.node_count = layout.nodes;
 	w.has_long_cycles = layout.has_long_cycles;
-	w.has_unscanned_pools = layout.has_unscanned_pools;
 	w.nodes = aligned_alloc(_Alignof(struct node), w.node_count * sizeof(*w.nodes));
 	must(w.nodes, "there is memory");
 	memset(w.nodes, 0, w.node_count * sizeof(*w.nodes));

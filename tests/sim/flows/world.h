@@ -65,10 +65,9 @@ struct layout {
 	uint32_t nodes;
 	enum backend_kind kind; /* BACKEND_KINDS: each backend is of any reliable kind */
 	bool has_large_pool;
-	bool has_unscanned_pools; /* as if they had too many backends */
-	bool has_second_pool;	  /* of the same machines, for the second TCP service */
-	bool has_long_cycles;	  /* nodes sweep as if they had millions of pins */
-	bool are_nodes_backends;  /* the first node is also the first backend, and so on */
+	bool has_second_pool;	 /* of the same machines, for the second TCP service */
+	bool has_long_cycles;	 /* nodes sweep as if they had millions of pins */
+	bool are_nodes_backends; /* the first node is also the first backend, and so on */
 };
 
 enum lists { LISTS_TRUE, LISTS_BLOCKED, LISTS_OTHERS_TOO, LISTS_ENDLESS };
@@ -183,7 +182,7 @@ extern struct world {
 	int64_t last_outage;	 /* of a route, a machine or an agent, that nodes could not avoid */
 	uint32_t serving, down;	 /* a bit for each backend: by the configuration, and by checks */
 	uint32_t serving_second; /* the same for the second pool; 0: there is none */
-	bool has_long_cycles, has_unscanned_pools;
+	bool has_long_cycles;
 	bool has_node_without_lbnode; /* so tables can't be compared pool by pool */
 	const struct node *canary;
 	uint32_t canary_change; /* the bits in which its configuration differs */
