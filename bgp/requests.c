@@ -140,6 +140,7 @@ static bool handle_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct 
 		b->pending_vip_count = hf_sent_shed(&b->announcer, &b->driver.poll, b->pending_vips,
 						    b->pending_vip_count);
 		find_unattached_links(b, lease, &body);
+		b->announcer.is_alone = lease->is_alone;
 		b->announcer.is_forced = lease->is_forced;
 		if (hf_announcer_renew_lease(&b->announcer, lease->ready, lease->draining,
 					     b->pending_vips, b->pending_vip_count,

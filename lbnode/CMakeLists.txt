@@ -76,6 +76,7 @@ add_library(lbnode_health_core STATIC
     health/core/backend_state.c
     health/core/rise_fall.c
     health/core/checkers.c
+    health/core/contact.c
     health/core/override_lifecycle.c
     health/core/excerpt.c
     health/core/factor_kv.c

@@ -160,6 +160,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_drain_sync_share_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->backends, &p->homes->agents);
 	hf_passive_tick(p->passive);
+	hf_announcer_tick(&p->announcer);
 	if (p->readiness.is_synced)
 		hf_balancer_tick(p->balancer);
 	if (hf_readiness_poll_traffic(&p->readiness))

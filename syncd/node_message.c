@@ -162,6 +162,7 @@ int hf_node_send_owners(struct hf_connection *to, const struct hf_sync *sync, st
 	body.clock = hf_sync_clock(sync, now).tenths;
 	body.ready = sync->joiner.readiness >= HF_READY_FIRST &&
 		     sync->joiner.readiness <= HF_READY_TIMEOUT;
+	body.has_seeds = sync->joiner.seed_count;
 	body.tables = common.tables;
 	body.homes = common.homes;
 	body.settles = body.share_ends = body.compare_pools = common.have_lbnode;

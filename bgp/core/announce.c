@@ -221,19 +221,20 @@ static enum hf_vip_reason find_fault(const struct hf_announcer *a, const struct 
 							: HF_VIP_REASON_UNREACHABLE;
 }
 
-/* Makes an announced VIP less preferred while it has fewer backends than a `min_backends` above
- * 1. */
-static void update_preference(struct hf_vip *vip)
+/* Makes an announced VIP less preferred while the node is alone, or the VIP has fewer backends than
+ * a `min_backends` above 1. */
+static void update_preference(const struct hf_announcer *a, struct hf_vip *vip)
 {
-	const enum hf_vip_reason shortage = vip->state == HF_VIP_ANNOUNCED && vip->facts.needed > 1
-						    ? find_shortage(&vip->facts)
-						    : HF_VIP_REASON_NONE;
-	const bool is_short = shortage != HF_VIP_REASON_NONE;
+	enum hf_vip_reason reason = HF_VIP_REASON_NONE;
 
-	vip->has_changed |= vip->is_less_preferred != is_short;
-	vip->is_less_preferred = is_short;
-	if (is_short)
-		vip->reason = shortage;
+	if (vip->state == HF_VIP_ANNOUNCED && a->is_alone)
+		reason = HF_VIP_REASON_ALONE;
+	else if (vip->state == HF_VIP_ANNOUNCED && vip->facts.needed > 1)
+		reason = find_shortage(&vip->facts);
+	vip->has_changed |= vip->is_less_preferred != !!reason;
+	vip->is_less_preferred = reason;
+	if (reason)
+		vip->reason = reason;
 }
 
 static enum hf_vip_reason find_drain_reason(const struct hf_announcer *a, const struct hf_vip *vip,
@@ -442,7 +443,7 @@ struct hf_ms hf_announcer_tick(struct hf_announcer *a, struct hf_ms now)
 			vip->moved_since = now;
 		while (step_state(a, vip, now))
 			;
-		update_preference(vip);
+		update_preference(a, vip);
 		if (has_deadline(vip))
 			set_earlier(&next, vip->until.ms, now);
 		if (vip->facts.elsewhere && hf_vip_is_advertised(vip))
@@ -488,7 +489,8 @@ const char *hf_vip_reason_text(enum hf_vip_reason reason)
 		[HF_VIP_REASON_NODE_DRAINED] = "the node is drained",
 		[HF_VIP_REASON_VIP_DRAINED] = "it is drained on this node",
 		[HF_VIP_REASON_ELSEWHERE] = "other nodes announce it",
-		[HF_VIP_REASON_CUT_OFF] = "no uplink of this node reaches the backends",
+		[HF_VIP_REASON_CUT_OFF] = "this node does not reach the backends",
+		[HF_VIP_REASON_ALONE] = "this node has heard no other since it started",
 		[HF_VIP_REASON_UNATTACHED_LINK] =
 			"a session is on an interface without the data plane",
 		[HF_VIP_REASON_HOLD_DOWN] = "it is held for a moment after a fault",

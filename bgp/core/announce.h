@@ -89,7 +89,8 @@ enum hf_vip_reason {
 	HF_VIP_REASON_NO_BACKENDS,  /* a pool has no backends, or operators disabled them all */
 	HF_VIP_REASON_FEW_BACKENDS, /* a pool has too few usable backends, as all nodes agree */
 	HF_VIP_REASON_UNREACHABLE,  /* this node reaches too few backends */
-	HF_VIP_REASON_CUT_OFF,	    /* all uplinks toward the backends fail their probes */
+	HF_VIP_REASON_CUT_OFF,	    /* see hf_lease_vip.is_cut_off */
+	HF_VIP_REASON_ALONE,
 	HF_VIP_REASON_NODE_DRAINED,
 	HF_VIP_REASON_VIP_DRAINED,
 	HF_VIP_REASON_ELSEWHERE, /* enough other nodes are chosen to announce the VIP */
@@ -117,7 +118,7 @@ struct hf_lease_vip {
 	uint32_t nodes;	   /* number of nodes that should announce the VIP; 0: all */
 	bool is_removed;   /* the VIP has no service any more, but still has flows */
 	bool elsewhere;	   /* other nodes are chosen to announce the VIP, and this one is not */
-	bool is_cut_off;   /* all uplinks toward the VIP's backends fail their probes */
+	bool is_cut_off;   /* no uplink to its backends works, or only other nodes reach them */
 	struct hf_vip_decision decision;
 	char service[24];
 };
@@ -168,6 +169,7 @@ struct hf_announcer {
 	 * (sent.h). */
 	bool is_shedding;
 	/* The caller sets the following fields. */
+	bool is_alone;	/* the node has heard no peer since it started */
 	bool is_forced; /* `draining` withdraws VIPs even if no other node takes over */
 	bool has_unattached_link;
 };

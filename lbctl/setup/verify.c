@@ -114,7 +114,9 @@ static bool find_faults(const struct hf_cluster *cluster, bool warns)
 			continue;
 		has_faults = true;
 		hf_problem_format_nodes(p, nodes, sizeof(nodes));
-		if (warns)
+		if (warns && p->code == HOLDFAST__PROBLEM__BACKEND_NOT_REACHED)
+			hf_warning("%s: %s. %s", nodes, p->text, p->remedy);
+		else if (warns)
 			hf_warning("%s%s%s; see `lbctl status`", nodes, nodes[0] ? ": " : "",
 				   p->text);
 	}

@@ -15,7 +15,11 @@
 #include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
+#include "lbnode/config/changes.h"
+#include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/runner.h"
+#include "lbnode/homes/home_updater.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/network/interfaces.h"
@@ -24,6 +28,45 @@
 #include "lbnode/sync/sync_client.h"
 #include "lib/config/config.h"
 #include "lib/kernel/netlink.h"
+
+/* How often contacts are compared, and how often while this node lacks one. */
+#define CONTACTS_MS	    1000
+#define LACKING_CONTACTS_MS 200
+
+static bool returns_probes(void *context, const struct hf_pool_member *member, bool is_expected)
+{
+	const struct hf_announcer_deps *deps = context;
+	const uint16_t id = hf_backends_id(deps->backends, member->identity);
+
+	if (id && is_expected)
+		hf_home_updater_expect_returns(deps->home_updater, id);
+	return id && hf_home_updater_agent(deps->home_updater, id)->return_support;
+}
+
+static void update_contacts(struct hf_announcer *a)
+{
+	const struct hf_sync_status *sync = &a->deps.sync->status;
+	const struct hf_contact_inputs inputs = {
+		.peers = sync->live_peers,
+		.peer_count = sync->live_peer_count,
+		.has_fetched = sync->ready,
+		.is_ready = a->has_sent_ready || a->deps.readiness->deps.dataplane->took_over,
+		.returns_probes = returns_probes,
+		.context = &a->deps,
+	};
+
+	a->contacts_updated_at = hf_now();
+	if (hf_health_update_contacts(a->deps.health, &inputs, hf_now()))
+		hf_lease_client_renew_soon(a->deps.lease_client);
+	hf_check_runner_reschedule(a->deps.check_runner);
+}
+
+void hf_announcer_tick(struct hf_announcer *a)
+{
+	if (hf_now().ms - a->contacts_updated_at.ms >=
+	    (hf_health_lacks_contact(a->deps.health) ? LACKING_CONTACTS_MS : CONTACTS_MS))
+		update_contacts(a);
+}
 
 /* Returns whether no reply comes back from the backend `id`, and the fault seems to be on this
  * node's side. `check` is this node's health check of the backend, or NULL. */
@@ -63,24 +106,24 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 		.passes_checks = !is_checked ||
 				 !hf_health_keeps_failing_here(deps->health, target, hf_now()),
 		.is_silent = is_path_silent_here(deps, id, is_checked ? target : NULL),
+		.lacks_contact = hf_health_pool_contact(deps->health, pool).yields_vips,
 		.node_id = pool->has_one_active
 				   ? hf_self_checker_read(hf_shared_store(deps->shared), key)
 				   : 0,
 	};
 }
 
-/* Callback of the lease client: builds the current lease, and updates the L2 announcer from it.
- * Returns false if out of memory. */
-static bool fill_lease(void *context, struct hf_lease *lease)
+/* Builds the current lease, and updates the L2 announcer from it. Returns false if out of memory.
+ */
+static bool fill_lease(struct hf_announcer_deps *deps, const char *not_ready_reason,
+		       struct hf_lease *lease)
 {
-	const struct hf_announcer_deps *deps = context;
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
 	const struct hf_service_drains *service_drains =
 		hf_pools_service_drains(hf_forwarding_pools(deps->forwarding));
 	uint32_t capacity = plan->config->service_count + service_drains->count;
 	struct hf_lease_vip *vips = calloc(capacity + 1, sizeof(*vips));
-	int count = vips ? hf_lease_fill(plan, get_backend_path, context, vips) : -ENOMEM;
-	const char *not_ready_reason = hf_readiness_not_ready_reason(deps->readiness);
+	int count = vips ? hf_lease_fill(plan, get_backend_path, deps, vips) : -ENOMEM;
 
 	if (count < 0) {
 		free(vips);
@@ -88,12 +131,15 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	}
 	/* The latest gossip may have brought an operator's drain of this node. */
 	hf_readiness_update_drain(deps->readiness);
-	hf_l2_announcer_set_lacks_backends(deps->l2_announcer,
-					   hf_lease_lacks_backends(vips, (uint32_t)count));
+	hf_l2_announcer_set_lacks_backends(
+		deps->l2_announcer,
+		hf_lease_lacks_backends(vips, (uint32_t)count, plan->config->bgp.steady.next_hops));
 	*lease = (struct hf_lease){
 		.ready = !not_ready_reason,
 		.draining = deps->readiness->draining,
 		.is_forced = deps->readiness->drain.is_forced,
+		.is_alone = hf_readiness_is_alone(deps->readiness,
+						  hf_changes_is_peer_unreachable(deps->changes)),
 		.not_ready_reason = not_ready_reason ? not_ready_reason : "",
 		.interfaces = deps->interfaces->names,
 		.interface_count = deps->interfaces->nic_count,
@@ -112,9 +158,21 @@ static bool fill_lease(void *context, struct hf_lease *lease)
 	return true;
 }
 
+static bool build_lease(void *context, struct hf_lease *lease)
+{
+	struct hf_announcer *a = context;
+	const char *not_ready_reason = hf_readiness_not_ready_reason(a->deps.readiness);
+
+	/* The first VIPs must not be announced by outdated contacts. */
+	if (!not_ready_reason && !a->has_sent_ready)
+		update_contacts(a);
+	a->has_sent_ready |= !not_ready_reason;
+	return fill_lease(&a->deps, not_ready_reason, lease);
+}
+
 static void on_lbbgp_reply(void *context, struct hf_lease_reply reply)
 {
-	const struct hf_announcer_deps *deps = context;
+	const struct hf_announcer_deps *deps = &((const struct hf_announcer *)context)->deps;
 
 	/* Routers may send VIP traffic on any link with a BGP session, so propose those links for
 	 * the data plane. */
@@ -138,14 +196,14 @@ void hf_announcer_configure(struct hf_announcer *a)
 	/* Without a lease time no lease is sent and no reply comes, so report here that nothing can
 	 * be announced. */
 	if (!bgp->lease_time_ms)
-		on_lbbgp_reply(&a->deps, (struct hf_lease_reply){ .can_announce = false });
+		on_lbbgp_reply(a, (struct hf_lease_reply){ .can_announce = false });
 }
 
 void hf_announcer_start(struct hf_announcer *a, const struct hf_announcer_deps *deps)
 {
 	a->deps = *deps;
 	hf_lease_client_init(deps->lease_client, deps->lbnode->loop, deps->lbnode->instance,
-			     fill_lease, on_lbbgp_reply, &a->deps);
+			     build_lease, on_lbbgp_reply, a);
 	hf_announcer_configure(a);
 }
 

@@ -12,13 +12,20 @@
 #ifndef HF_LBNODE_ANNOUNCE_ANNOUNCER_H
 #define HF_LBNODE_ANNOUNCE_ANNOUNCER_H
 
+#include <stdbool.h>
+
+#include "lib/base/time.h"
+
 struct hf_announcer_deps {
 	const struct hf_lbnode *lbnode;
 	/* Inputs, from which the lease is computed: */
 	const struct hf_planner *planner;
 	const struct hf_forwarding *forwarding;
 	const struct hf_backends *backends;
-	const struct hf_health *health;
+	struct hf_health *health;
+	struct hf_check_runner *check_runner;
+	struct hf_home_updater *home_updater;
+	const struct hf_changes *changes;
 	const struct hf_shared_state *shared;
 	const struct hf_path_probes *path_probes;
 	struct hf_readiness *readiness;
@@ -31,10 +38,15 @@ struct hf_announcer_deps {
 
 struct hf_announcer {
 	struct hf_announcer_deps deps;
+	struct hf_ms contacts_updated_at;
+	bool has_sent_ready; /* a lease has said that this node is ready */
 };
 
 void hf_announcer_start(struct hf_announcer *announcer, const struct hf_announcer_deps *deps);
 void hf_announcer_stop(struct hf_announcer *announcer);
+
+/* Updates which pools this node has reached. Call it 20 times a second. */
+void hf_announcer_tick(struct hf_announcer *announcer);
 
 /* Passes the configured lease time, and whether the node uses BGP, to the lease client. Call it
  * when the configuration has changed. */

@@ -63,7 +63,7 @@ static void fill_vip(Holdfast__LeaseVip *to, const struct hf_lease_vip *vip)
 	to->needed = vip->needed;
 	to->nodes = vip->node_count;
 	to->leaving = vip->is_removed;
-	to->is_cut_off = vip->is_cut_off;
+	to->is_cut_off = vip->is_cut_off || vip->lacks_contact;
 	/* The message has other names for some fields: `open` and `ways` count backends, and
 	 * `decision` is the version of an operator's drain. */
 	to->open = vip->enabled;
@@ -94,6 +94,7 @@ static bool send_vips(struct hf_lease_client *c, const struct hf_lease *lease, u
 	body.why_not = (char *)lease->not_ready_reason;
 	body.draining = lease->draining;
 	body.is_forced = lease->is_forced;
+	body.is_alone = lease->is_alone;
 	body.has_decisions = true;
 	body.interfaces = lease->interfaces;
 	body.n_interfaces = lease->interface_count;
@@ -128,8 +129,11 @@ static void on_lease_timer(uv_timer_t *timer)
 		return;
 	/* Without lbbgp, make up its reply. */
 	if (!c->connection)
-		c->on_reply(c->context, (struct hf_lease_reply){ .can_announce = lease.ready &&
-										 !lease.draining });
+		c->on_reply(c->context,
+			    (struct hf_lease_reply){
+				    .can_announce = lease.ready && !lease.draining,
+				    .missing_vips = hf_lease_missing_vips(lease.vips, lease.count),
+			    });
 	if (c->connected)
 		c->lease_expires.ms = hf_now().ms + c->lease_time.ms;
 	/* If the lease can't be sent now, reconnect: each new connection starts with a complete

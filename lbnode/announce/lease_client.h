@@ -19,6 +19,7 @@ struct hf_lease {
 	 * draining: an operator has drained the node.
 	 * is_forced: the drain withdraws VIPs even if no other node announces them. */
 	bool ready, draining, is_forced;
+	bool is_alone;		      /* see hf_readiness_is_alone() */
 	const char *not_ready_reason; /* why the node is not ready, if it is not */
 	struct hf_lease_vip *vips;    /* array to be freed with free(); NULL: none */
 	uint32_t count;

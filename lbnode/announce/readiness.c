@@ -32,6 +32,8 @@
  * node was down, and for the pools' discovery sources. */
 #define CATCH_UP_TIMEOUT_MS	30000
 #define POOL_SOURCES_TIMEOUT_MS 120000
+/* How long a node that has met its first peer takes to learn what it has missed. */
+#define LEARNING_MS 3000
 
 void hf_readiness_init(struct hf_readiness *r, const struct hf_readiness_deps *deps)
 {
@@ -78,7 +80,7 @@ static bool can_end_file_wait(const struct hf_readiness_deps *deps)
  * a running data plane keeps serving meanwhile. */
 static bool is_catching_up(const struct hf_readiness *r)
 {
-	return r->is_config_outdated && !r->deps.dataplane->took_over &&
+	return r->is_config_outdated && !r->has_been_ready && !r->deps.dataplane->took_over &&
 	       hf_now().ms - r->started.ms < CATCH_UP_TIMEOUT_MS;
 }
 
@@ -139,12 +141,33 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 	 * enough for them. */
 	r->is_synced |= r->deps.dataplane->took_over ||
 			hf_now().ms - r->started.ms >= r->deps.lbnode->config->bgp.sync_timeout_ms;
-	if (r->is_synced)
-		return wait_for_sources(r);
+	if (r->is_synced) {
+		const char *source_problem = wait_for_sources(r);
+
+		r->has_been_ready |= !source_problem;
+		return source_problem;
+	}
 	/* Open connections are learnt from two sources: the other nodes' records (replicated flow
 	 * entries), which syncd fetches, and lists from the backends. */
 	return r->deps.sync->status.ready ? "backends have not listed their connections yet"
 					  : "syncd has not fetched the other nodes' records yet";
+}
+
+bool hf_readiness_is_alone(struct hf_readiness *r, bool is_peer_missing)
+{
+	const struct hf_sync_status *sync = &r->deps.sync->status;
+	const struct hf_ms now = hf_now();
+	/* Without syncd, only the configuration tells whether there are other nodes. */
+	const bool expects_peers = sync->connected
+					   ? sync->has_seeds || is_peer_missing
+					   : !r->deps.dataplane->took_over &&
+						     r->deps.lbnode->config->cluster.seed_count;
+
+	if (!sync->has_heard_peer && expects_peers && r->has_been_ready)
+		r->last_alone = now;
+	return r->last_alone.ms &&
+	       now.ms - r->last_alone.ms <
+		       (r->is_config_outdated ? CATCH_UP_TIMEOUT_MS : LEARNING_MS);
 }
 
 void hf_readiness_set_synced(struct hf_readiness *r)

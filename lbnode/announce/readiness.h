@@ -50,6 +50,8 @@ struct hf_readiness {
 	char source_wait_reason[128];
 	/* The node has missed an `lbctl apply`, and has not caught up yet. */
 	bool is_config_outdated;
+	bool has_been_ready;
+	struct hf_ms last_alone; /* 0: never */
 	bool draining;
 	struct hf_node_drain drain; /* while draining: an operator's, or else the transient one */
 	bool has_transient_drain;
@@ -71,6 +73,10 @@ void hf_readiness_poll_shadow_mode(struct hf_readiness *readiness);
  * not make a synced node unready, because the data plane keeps the connections that it has
  * learnt. */
 const char *hf_readiness_not_ready_reason(struct hf_readiness *readiness);
+
+/* Returns whether this node should have peers, but has heard none since it started, or only just.
+ * It may then lack backends that they use, and so serves only as a last resort. */
+bool hf_readiness_is_alone(struct hf_readiness *readiness, bool is_peer_missing);
 
 /* Start and end the transient drain. The author and the reason are logged; either may be "". A
  * repeated drain keeps its first author. */

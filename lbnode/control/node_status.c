@@ -400,6 +400,47 @@ static void fill_unfinished_file(const struct hf_client_list *list, Holdfast__No
 				  HF_FORMAT("fuser -v %s", list->file));
 }
 
+/* Returns where this node's tunnels to the member come from. */
+static const char *format_tunnel_source(const struct hf_node_status_deps *deps,
+					const struct hf_pool_member *member)
+{
+	const struct hf_config_node *node = &deps->lbnode->config->node;
+	const struct hf_prefix *prefix =
+		member->address.family == 4 ? &node->source_ipv4 : &node->source_ipv6;
+	const struct hf_route *route = hf_forwarding_route(
+		deps->forwarding, hf_backends_id(deps->backends, member->identity));
+
+	if (prefix->address.family)
+		return HF_TEXT_BY(hf_prefix_format, prefix);
+	return route->source.family ? HF_TEXT_BY(hf_address_format, &route->source) : NULL;
+}
+
+/* Reports the first pool whose VIPs this node leaves to others. */
+static void fill_lacking_contact(const struct hf_node_status_deps *deps,
+				 const struct hf_config *config, Holdfast__NodeFacts *to)
+{
+	for (const struct hf_config_pool *pool = config->pools;
+	     pool < config->pools + config->pool_count; pool++) {
+		const struct hf_pool_contact c = hf_health_pool_contact(deps->health, pool);
+		const char *source = NULL;
+
+		if (!c.yields_vips || !c.unreached)
+			continue;
+		if (!c.is_check_unanswered || pool->check.through == HF_CONFIG_THROUGH_TUNNEL)
+			source = format_tunnel_source(deps, c.unreached);
+		add_setup_problem(
+			to, HOLDFAST__PROBLEM__BACKEND_NOT_REACHED,
+			HF_FORMAT(
+				"this node leaves pool %s to other nodes, because only they reach "
+				"backend %s",
+				pool->name, c.unreached->name),
+			source ? HF_FORMAT("Run `lbhost enable --nodes %s` on each backend.",
+					   source)
+			       : "Check the route to it, and that its firewall admits this node.");
+		return;
+	}
+}
+
 static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
 	const struct hf_config *config = hf_planner_plan(deps->planner)->config;
@@ -412,6 +453,7 @@ static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast
 					    deps->own_backend->problem),
 				  deps->own_backend->remedy);
 	fill_unannounced_vip(deps, to);
+	fill_lacking_contact(deps, config, to);
 	fill_repairs(to);
 	fill_failed_uplinks(hf_forwarding_uplinks(deps->forwarding), to);
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)

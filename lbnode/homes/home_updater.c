@@ -404,6 +404,12 @@ void hf_home_updater_request_probes(struct hf_home_updater *u, uint16_t id)
 	u->probe_until[id].ms = hf_now().ms + REQUESTED_PROBES_MS;
 }
 
+void hf_home_updater_expect_returns(struct hf_home_updater *u, uint16_t id)
+{
+	hf_home_updater_request_probes(u, id);
+	hf_agents_hurry_probe(u->agents, id, hf_now());
+}
+
 bool hf_home_updater_is_undetermined(const struct hf_home_updater *u, uint16_t id)
 {
 	return hf_agents_is_undetermined(u->agents, id, hf_now());

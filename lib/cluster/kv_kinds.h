@@ -30,6 +30,7 @@
  *  x removed backend      observation  any node          after 30 s             outranked
  *  q request for checkers observation  any node          after 30 s             no
  *  l lack of a backend    observation  each node         after 30 s             no
+ *  C contacts             observation  each node         after 2 minutes        no
  *  d removed, draining    observation  any node          with the drain         outranked
  *    only on some nodes   observation  any node          after 2 minutes        outranked
  *  u UDP exceptions       observation  each node         after 2 minutes        outranked
@@ -86,6 +87,8 @@ enum hf_kv_kind {
 	HF_KV_CHECKER_REQUEST = 'q',
 	/* A node does not have a backend: lbnode/health/core/checkers.c. */
 	HF_KV_LACKS_BACKEND = 'l',
+	/* The backends that a node has reached: lbnode/health/core/contact.h. */
+	HF_KV_CONTACTS = 'C',
 	/* The drain of something removed from the configuration: lbnode/plan/core/drain_kv.h. */
 	HF_KV_DRAIN = 'd',
 	/* Slots with UDP flows on another backend than the table's:
@@ -122,6 +125,7 @@ static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
 	case HF_KV_VOTE:
 	case HF_KV_CHECKER_REQUEST:
 	case HF_KV_LACKS_BACKEND:
+	case HF_KV_CONTACTS:
 	case HF_KV_POOL_DIGESTS:
 	case HF_KV_PROBES_ARRIVED:
 	case HF_KV_PROBES_FILTERED:

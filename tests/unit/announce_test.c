@@ -162,6 +162,19 @@ static bool is_route_marked(void)
 	return is_marked;
 }
 
+static void a_node_that_is_alone_is_a_last_resort(void **state)
+{
+	(void)state;
+	begin(false);
+	a.is_alone = true;
+	lease(4);
+	assert_vip(HF_VIP_ANNOUNCED, HF_VIP_REASON_ALONE);
+	assert_true(is_route_marked());
+	a.is_alone = false;
+	lease(4);
+	assert_false(is_route_marked());
+}
+
 static void too_few_backends_make_the_route_less_preferred(void **state)
 {
 	(void)state;
@@ -664,6 +677,7 @@ int main(void)
 		cmocka_unit_test(a_lease_and_its_end),
 		cmocka_unit_test(a_shorter_lease),
 		cmocka_unit_test(a_node_that_is_not_ready),
+		cmocka_unit_test(a_node_that_is_alone_is_a_last_resort),
 		cmocka_unit_test(too_few_backends_make_the_route_less_preferred),
 		cmocka_unit_test(too_few_backends_withdraw_if_asked_to),
 		cmocka_unit_test(all_look_dead),

@@ -192,6 +192,7 @@ struct candidate {
 	const struct hf_speaker *speaker;
 	uint64_t score;
 	uint32_t *vip_count; /* VIPs assigned to the speaker so far */
+	bool lacks_vip;
 };
 
 /* Returns whether `a` beats `b`. There may be too few VIPs for hash scores to spread them evenly,
@@ -202,6 +203,8 @@ static bool is_better_candidate(const struct candidate *a, const struct candidat
 
 	if (!b->speaker)
 		return true;
+	if (a->lacks_vip != b->lacks_vip)
+		return b->lacks_vip;
 	/* Compare (VIPs + 1) / weight, cross-multiplied to avoid the division. */
 	load_a = (*a->vip_count + 1ULL) * b->speaker->weight;
 	load_b = (*b->vip_count + 1ULL) * a->speaker->weight;
@@ -223,6 +226,8 @@ static enum hf_l2_role elect_role(const struct hf_l2_election *e,
 				  uint32_t *vip_counts)
 {
 	const struct hf_l2_addr *addr = &e->addrs[index];
+	const struct hf_prefix prefix = hf_prefix_of_host(&addr->address);
+	const uint64_t vip_bit = addr->is_vip ? hf_vip_hash_bit(hf_vip_hash(&prefix)) : 0;
 	struct candidate best = { .speaker = NULL }, runner_up = best, active = best;
 
 	for (uint32_t i = 0; i < speakers->count; i++) {
@@ -235,7 +240,8 @@ static enum hf_l2_role elect_role(const struct hf_l2_election *e,
 				: hf_speaker_even_score(candidate.speaker,
 							index % e->hops_per_family,
 							e->hops_per_family);
-		if (candidate.speaker->id == addr->active_node)
+		candidate.lacks_vip = candidate.speaker->missing_vips & vip_bit;
+		if (candidate.speaker->id == addr->active_node && !candidate.lacks_vip)
 			active = candidate;
 		if (is_better_candidate(&candidate, &best, addr->is_vip)) {
 			runner_up = best;

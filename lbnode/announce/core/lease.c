@@ -42,6 +42,7 @@ static void count_pool_backends(const struct hf_plan *plan, uint32_t pool_index,
 			counts->active_node = path.node_id;
 		counts->enabled++;
 		counts->resolved += path.is_resolved;
+		counts->lacks_contact |= path.lacks_contact;
 		has_silent_path |= path.is_silent;
 		if (state != HF_USABLE_UP && state != HF_USABLE_STARTING)
 			continue;
@@ -131,6 +132,7 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 		vips[count - 1].node_count =
 			max_node_count(vips[count - 1].node_count, vips[i].node_count);
 		vips[count - 1].is_cut_off |= vips[i].is_cut_off;
+		vips[count - 1].lacks_contact |= vips[i].lacks_contact;
 		/* The VIP's services may have different active nodes. Use the highest id, so that
 		 * all nodes choose the same one. */
 		vips[count - 1].active_node = MAX(vips[count - 1].active_node, vips[i].active_node);
@@ -138,12 +140,26 @@ int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *c
 	return count;
 }
 
-bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count)
+bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count, bool has_next_hops)
 {
-	for (uint32_t i = 0; i < count; i++)
+	uint32_t without_contact = 0;
+
+	for (uint32_t i = 0; i < count; i++) {
 		if (vips[i].reachable < MIN(vips[i].usable, vips[i].needed))
 			return true;
-	return false;
+		without_contact += vips[i].lacks_contact;
+	}
+	return without_contact && (has_next_hops || without_contact == count);
+}
+
+uint64_t hf_lease_missing_vips(const struct hf_lease_vip *vips, uint32_t count)
+{
+	uint64_t bits = 0;
+
+	for (uint32_t i = 0; i < count; i++)
+		if (vips[i].lacks_contact)
+			bits |= hf_vip_hash_bit(hf_vip_hash(&vips[i].prefix));
+	return bits;
 }
 
 static bool contains_vip(const struct hf_lease_vip *vips, int count, const struct hf_prefix *prefix)

@@ -30,6 +30,7 @@ struct hf_lease_vip {
 	/* No backend can be used from here, and the path to some is silent (struct
 	 * hf_lease_path). */
 	bool is_cut_off;
+	bool lacks_contact; /* with a pool of the VIP (health/core/contact.h) */
 	/* Id of the node that is itself the VIP's only active backend; 0: none. */
 	uint64_t active_node;
 	/* An operator's drain of the VIP on all nodes; set by the caller. */
@@ -48,6 +49,7 @@ struct hf_lease_path {
 	bool is_resolved;   /* the backend's next hop is known */
 	bool passes_checks; /* this node's own health checks of the backend succeed */
 	bool is_silent;	    /* no reply comes back, and the fault seems to be on this node's side */
+	bool lacks_contact; /* with the backend's pool */
 	/* If the backend is also a load balancer node, that node's id; otherwise 0. */
 	uint64_t node_id;
 };
@@ -60,9 +62,12 @@ typedef struct hf_lease_path (*hf_lease_path_fn)(void *context, const struct hf_
 int hf_lease_fill(const struct hf_plan *plan, hf_lease_path_fn get_path, void *context,
 		  struct hf_lease_vip *vips);
 
-/* Returns whether this node reaches too few of some VIP's backends, although more are usable. Other
- * nodes can then probably serve it better. */
-bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count);
+/* Returns whether this node should leave all addresses to other nodes. It reaches too few of some
+ * VIP's backends, although more are usable; or it lacks contact for all VIPs. With next hops, which
+ * attract the packets of all VIPs, one is enough. */
+bool hf_lease_lacks_backends(const struct hf_lease_vip *vips, uint32_t count, bool has_next_hops);
+/* Returns the hf_vip_hash_bit() of each VIP for which this node lacks contact. */
+uint64_t hf_lease_missing_vips(const struct hf_lease_vip *vips, uint32_t count);
 
 /* Adds the VIPs that have no service any more, but whose flows still drain. `node_count`: how many
  * nodes announce each of them. Returns the new number of VIPs, at most count + draining->count. */

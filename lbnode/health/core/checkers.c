@@ -36,27 +36,33 @@ static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_
 }
 
 /* Fills in the member's checkers, and returns their number. Skips other nodes that have refused to
- * check the member because they lack it. */
+ * check the member because they lack it. Also skips nodes that lack contact with its pool, unless
+ * all do. `pool` is NULL if this node lacks the member. */
 uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
-			    uint64_t checkers[HF_CHECKERS_MAX])
+			    const struct hf_pool_health *pool, uint64_t checkers[HF_CHECKERS_MAX])
 {
-	uint64_t nodes[HF_HEALTH_NODES_MAX];
-	uint32_t count = 0;
+	const bool is_requested =
+		h->has_checker_requests && hf_checkers_are_requested(h, member_key);
+	uint64_t nodes[HF_HEALTH_NODES_MAX], in_contact[HF_HEALTH_NODES_MAX];
+	uint32_t count = 0, contact_count = 0;
 
-	if (!h->has_checker_requests || !hf_checkers_are_requested(h, member_key))
-		return hf_checkers_by_score(h->nodes, h->node_count, member_key, checkers);
-	for (uint32_t i = 0; i < h->node_count; i++)
-		if (h->nodes[i] == hf_shared_self_id(h->shared) ||
-		    !find_refusal(h, member_key, h->nodes[i]))
-			nodes[count++] = h->nodes[i];
-	return hf_checkers_by_score(nodes, count, member_key, checkers);
+	for (const uint64_t *node = h->nodes; node < h->nodes + h->node_count; node++) {
+		if (is_requested && *node != hf_shared_self_id(h->shared) &&
+		    find_refusal(h, member_key, *node))
+			continue;
+		nodes[count++] = *node;
+		if (pool && !hf_contact_is_lacking(h, *node, pool))
+			in_contact[contact_count++] = *node;
+	}
+	return contact_count ? hf_checkers_by_score(in_contact, contact_count, member_key, checkers)
+			     : hf_checkers_by_score(nodes, count, member_key, checkers);
 }
 
 static bool is_checker(const struct hf_health *h, uint64_t member_key)
 {
 	uint64_t checkers[HF_CHECKERS_MAX];
 
-	for (uint32_t i = hf_checkers_select(h, member_key, checkers); i-- > 0;)
+	for (uint32_t i = hf_checkers_select(h, member_key, NULL, checkers); i-- > 0;)
 		if (checkers[i] == hf_shared_self_id(h->shared))
 			return true;
 	return false;

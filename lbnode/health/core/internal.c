@@ -63,6 +63,13 @@ void hf_health_wake_at(struct hf_health *h, struct hf_ms at)
 		h->deadline = at;
 }
 
+/* Has all votes evaluated again in the next tick, which is due at once. */
+void hf_health_review_votes(struct hf_health *h, struct hf_ms now)
+{
+	h->withheld_review_at = now;
+	hf_health_wake_at(h, now);
+}
+
 /* Schedules a tick for the next step of a slow start, unless none is due (UINT32_MAX). `stamp` is
  * the time on the cluster's clock, in tenths of a second. */
 void hf_health_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now)

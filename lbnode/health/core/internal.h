@@ -27,6 +27,7 @@
  *   removed_members.c     which removed backends are still needed
  *   stand_ins.c           which removed backends may stand in for new ones
  *   checkers.c            which nodes check a backend
+ *   contact.c             which nodes have reached a pool
  *   internal.c            what all of them use
  */
 #ifndef HF_LBNODE_HEALTH_INTERNAL_H
@@ -90,6 +91,8 @@ struct hf_health {
 	struct hf_health_target *targets;     /* sorted by key */
 	uint32_t target_count;
 	struct hf_pool_health *pools;
+	struct hf_contacts contacts;
+	bool lacks_contact;   /* with some pool */
 	bool is_configured;   /* hf_health_configure() has created the targets */
 	uint32_t next_target; /* index of the target at which the next tick starts */
 	struct departure departures[DEPARTURES_MAX]; /* ring of the most recent departures */
@@ -119,6 +122,7 @@ struct hf_stamp hf_health_departure_time(const struct hf_health *h, uint64_t key
 void hf_health_cancel_probe(struct hf_health *h, struct hf_health_target *t);
 void hf_health_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now);
 void hf_health_wake_at(struct hf_health *h, struct hf_ms at);
+void hf_health_review_votes(struct hf_health *h, struct hf_ms now);
 /* Publishes a KV entry about a member, which expires after `ttl` stamps. */
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,
 				    const void *body, uint16_t length, uint32_t ttl,
@@ -127,9 +131,13 @@ void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key
  * may be NULL. */
 bool hf_health_is_entry_fresh(const struct hf_kv_entry *entry, struct hf_stamp stamp);
 
+/* contact.c */
+bool hf_contact_is_lacking(const struct hf_health *h, uint64_t node,
+			   const struct hf_pool_health *pool);
+
 /* checkers.c */
 uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
-			    uint64_t checkers[HF_CHECKERS_MAX]);
+			    const struct hf_pool_health *pool, uint64_t checkers[HF_CHECKERS_MAX]);
 bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key);
 void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *entry,
 			      struct hf_ms now);

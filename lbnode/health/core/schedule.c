@@ -145,6 +145,7 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	const bool was_silent = t->failover.is_silent;
 
 	t->probe_id = 0;
+	t->has_answered |= has_answered(t, passed, cause);
 	hf_verification_handle_result(h, t, passed, cause, now);
 	if (t->verification.is_extra_probe)
 		return;

@@ -6,6 +6,7 @@
 #define HF_LBNODE_HEALTH_TARGET_H
 
 #include "lbnode/health/core/backend_state.h"
+#include "lbnode/health/core/contact.h"
 #include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/rise_fall.h"
 #include "lbnode/health/core/udp_ports.h"
@@ -24,10 +25,14 @@ struct hf_failover_delay {
 	bool is_pool_outage_ruled_out;
 };
 
-/* State that the targets of one pool share, to detect that all of them are silent at once
- * (pool_silence.c). */
+/* State that the targets of one pool share. */
 struct hf_pool_health {
 	const struct hf_pool_members *members;
+	uint64_t hash; /* of its name */
+	struct hf_pool_contact contact;
+	bool has_contacts;	  /* this node reaches some member */
+	bool is_lacked_somewhere; /* some node lacks contact */
+	/* The rest detects that all members are silent at once (pool_silence.c). */
 	bool has_unchecked;	  /* the pool has members without a health check */
 	struct hf_ms last_answer; /* when any member last answered this node */
 	bool awaits_answer;	  /* a probe that started after `last_answer` has got no answer */
@@ -73,9 +78,11 @@ struct hf_health_target {
 	const struct hf_pool_member *member;
 	struct hf_pool_health *pool_health;
 	struct hf_rise_fall_rules rules;
-	bool is_checked_here; /* this node checks the target */
-	bool is_own_host;     /* the backend is this machine */
-	bool has_passed;      /* a probe has passed since this node started checking it */
+	bool is_checked_here;	/* this node checks the target */
+	bool is_own_host;	/* the backend is this machine */
+	bool has_passed;	/* a probe has passed since this node started checking it */
+	bool has_answered;	/* any probe since lbnode started */
+	bool is_answer_missing; /* this node lacks contact until the target has answered */
 	/* The result predates a new "up" verdict, so this node does not vote until its next probe
 	 * ends. */
 	bool is_result_stale;

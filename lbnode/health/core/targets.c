@@ -44,6 +44,8 @@ static struct hf_health_target *find_old_target(const struct hf_health *h,
 static void inherit_server_state(struct hf_health_target *t, const struct hf_health_target *old)
 {
 	t->is_own_host = old->is_own_host;
+	t->has_answered = old->has_answered;
+	t->is_answer_missing = old->is_answer_missing && !t->member->is_removed;
 	t->is_out_of_service = old->is_out_of_service;
 	t->out_of_service_since = old->out_of_service_since;
 	t->pending = old->pending;
@@ -301,6 +303,25 @@ static void select_connectivity_targets(struct hf_health_target *targets, uint32
 	}
 }
 
+/* Initialises the state of the p-th pool, with the contact that this node had before. */
+static void init_pool(const struct hf_health *h, const struct hf_all_members *members,
+		      const struct hf_config_edit *edit, uint32_t p, struct hf_pool_health *pool)
+{
+	const struct hf_pool_health *old = NULL;
+
+	pool->members = &members->pools[p];
+	pool->hash = hf_health_key(pool->members->config->name, 0);
+	if (h->is_configured && h->members->config == members->config)
+		old = &h->pools[p];
+	else if (h->is_configured && edit && edit->old_pool[p])
+		old = &h->pools[edit->old_pool[p] - edit->old->pools];
+	if (!old)
+		return;
+	pool->is_lacked_somewhere = old->is_lacked_somewhere;
+	pool->contact = old->contact;
+	pool->contact.unreached = NULL;
+}
+
 /* Replaces all targets. `edit` is NULL if the configuration is unchanged, or is the first one.
  * Returns 0 or -ENOMEM. */
 static int replace_targets(struct hf_health *h, const struct hf_all_members *members,
@@ -314,7 +335,7 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 		capacity += hf_members_total(&members->pools[p]);
 	targets = pools ? calloc(capacity, sizeof(*targets)) : NULL;
 	for (uint32_t p = 0; targets && p < members->config->pool_count; p++) {
-		pools[p].members = &members->pools[p];
+		init_pool(h, members, edit, p, &pools[p]);
 		count += fill_targets(h, &pools[p], edit ? edit->old_pool[p] : NULL,
 				      targets + count, now);
 	}

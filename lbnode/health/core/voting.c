@@ -123,19 +123,20 @@ static void schedule_withheld_review(struct hf_health *h, struct hf_ms failing_s
 }
 
 /*
- * Whether this node probes the target although it is not one of its checkers. There are three
+ * Whether this node probes the target although it is not one of its checkers. There are four
  * cases:
  *
  *  - This node has lost other nodes, and needs any backend's answer to confirm that its network
  *    works. The backends that it normally checks may all be dead.
  *  - Another backend of the pool is silent, and this one is probed for comparison (pool_silence.c).
  *  - The target was just added or undrained, and each node waits for it to pass (pending.c).
+ *  - This node has yet to reach the target (contact.h).
  */
 static bool needs_probe_as_non_checker(const struct hf_health *h, const struct hf_health_target *t,
 				       struct hf_ms now)
 {
 	return (h->isolation.nodes_before_loss && t->is_connectivity_target) ||
-	       now.ms < t->reference_until.ms ||
+	       now.ms < t->reference_until.ms || t->is_answer_missing ||
 	       (t->pending.reason && !hf_health_probes_host_only(t));
 }
 
@@ -152,7 +153,7 @@ static uint32_t find_checkers(const struct hf_health *h, const struct hf_health_
 	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
 		if (h->nodes[i] == checkers[0])
 			return 1;
-	return hf_checkers_select(h, t->key, checkers);
+	return hf_checkers_select(h, t->key, t->pool_health, checkers);
 }
 
 /* Tells the other nodes that this machine is the backend, and checks itself. */

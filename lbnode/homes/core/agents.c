@@ -246,6 +246,13 @@ bool hf_agents_start_probe(struct hf_agents *agents, uint16_t id, struct hf_ms n
 	return true;
 }
 
+void hf_agents_hurry_probe(struct hf_agents *agents, uint16_t id, struct hf_ms now)
+{
+	struct hf_ms *due = &agents->by_backend[id].probe_due_at;
+
+	due->ms = MIN(due->ms, now.ms + PROBE_INTERVAL_MS);
+}
+
 /* Takes back a probe that could not be sent, if the backend has not answered yet. The next one is
  * then due at once. */
 void hf_agents_on_probe_unsent(struct hf_agents *agents, uint16_t id)
@@ -308,7 +315,7 @@ static void read_probe(struct hf_agents *agents, struct hf_agent_state *agent,
 		probe->ticket != agent->ticket || (probe->list_port && !agent->list_port);
 
 	agent->unanswered_probes = 0;
-	agent->probe_due_at.ms = MIN(agent->probe_due_at.ms, now.ms + PROBE_INTERVAL_MS);
+	hf_agents_hurry_probe(agents, probe->backend, now);
 	/* Stop assuming that any sockets are visible if lbhost has restarted, or if their
 	 * visibility has changed and no list can tell how. */
 	if (has_restarted || (probe->changes != agent->listed_visibility_seq &&

@@ -147,6 +147,8 @@ void hf_agents_forget_services(struct hf_agents *agents, uint32_t bits);
 bool hf_agents_may_probe(const struct hf_agents *agents, struct hf_ms now);
 /* Returns whether a probe is due. If so, counts it as sent, and the caller must send it. */
 bool hf_agents_start_probe(struct hf_agents *agents, uint16_t id, struct hf_ms now);
+/* Probes the backend next as if it had an agent. */
+void hf_agents_hurry_probe(struct hf_agents *agents, uint16_t id, struct hf_ms now);
 /* Call it if a probe could not be sent. If the backend has not answered yet, that probe is not
  * counted as lost, and the next one is due at once. */
 void hf_agents_on_probe_unsent(struct hf_agents *agents, uint16_t id);

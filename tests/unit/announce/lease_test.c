@@ -9,16 +9,18 @@
 
 static const char *silent = ""; /* names of backends whose uplink is */
 
+static const struct hf_config_pool *unreached_pool;
+
 static struct hf_lease_path look(void *context, const struct hf_config_pool *pool,
 				 const struct hf_pool_member *member)
 {
 	const char name = member->name[0];
 
-	(void)pool;
 	/* The context has the names of those that are not reached. In capitals: their way is known,
 	 * but this node's own checks fail. */
 	return (struct hf_lease_path){ !strchr(context, name), !strchr(context, toupper(name)),
-				       strchr(silent, name), (uint64_t)name };
+				       strchr(silent, name), pool == unreached_pool,
+				       (uint64_t)name };
 }
 
 static struct hf_config_pool pools[] = {
@@ -108,10 +110,25 @@ static void what_this_node_reaches(void **state)
 			assert_int_equal(vips[i].usable - vips[i].reachable, 1);
 			assert_int_equal(vips[i].enabled - vips[i].resolved, dissents ? 0 : 1);
 		}
-		assert_false(hf_lease_lacks_backends(vips, 2));
+		assert_false(hf_lease_lacks_backends(vips, 2, false));
 	}
 	assert_int_equal(fill("ab"), 2);
-	assert_true(hf_lease_lacks_backends(vips, 2));
+	assert_true(hf_lease_lacks_backends(vips, 2, false));
+}
+
+static void a_pool_without_contact_costs_only_its_vips(void **state)
+{
+	(void)state;
+	unreached_pool = &pools[0];
+	assert_int_equal(fill(""), 2);
+	assert_int_equal(hf_lease_missing_vips(vips, 2),
+			 hf_vip_hash_bit(hf_vip_hash(&services[0].vips)));
+	assert_false(hf_lease_lacks_backends(vips, 2, false));
+	assert_true(hf_lease_lacks_backends(vips, 2, true));
+	unreached_pool = &pools[1];
+	assert_int_equal(fill(""), 2);
+	assert_true(hf_lease_lacks_backends(vips, 2, false));
+	unreached_pool = NULL;
 }
 
 /* It is announced all the same, and so must not hide what another service of its VIP lacks. */
@@ -137,9 +154,9 @@ static void a_node_yields_below_min_backends_only_if_it_reaches_fewer(void **sta
 	config.service_count = 1;
 	web[1].state = web[2].state = HF_USABLE_DOWN;
 	assert_int_equal(fill(""), 1);
-	assert_false(hf_lease_lacks_backends(vips, 1));
+	assert_false(hf_lease_lacks_backends(vips, 1, false));
 	assert_int_equal(fill("a"), 1);
-	assert_true(hf_lease_lacks_backends(vips, 1));
+	assert_true(hf_lease_lacks_backends(vips, 1, false));
 }
 
 /* A pool that has nothing at all is worse than any lack. */
@@ -177,7 +194,7 @@ static void one_backup_is_enough_but_not_a_spare_one(void **state)
 	config.service_count = 1;
 	web[2].member.is_backup = true;
 	assert_int_equal(fill("a"), 1);
-	assert_true(hf_lease_lacks_backends(vips, 1));
+	assert_true(hf_lease_lacks_backends(vips, 1, false));
 	web[0].state = web[1].state = HF_USABLE_DOWN;
 	web[2].weight = 100;
 	assert_int_equal(fill(""), 1);
@@ -220,6 +237,7 @@ int main(void)
 		cmocka_unit_test_setup(the_service_that_lacks_most, set_up),
 		cmocka_unit_test_setup(states_of_backends, set_up),
 		cmocka_unit_test_setup(what_this_node_reaches, set_up),
+		cmocka_unit_test_setup(a_pool_without_contact_costs_only_its_vips, set_up),
 		cmocka_unit_test_setup(one_that_looks_dead, set_up),
 		cmocka_unit_test_setup(a_node_yields_below_min_backends_only_if_it_reaches_fewer,
 				       set_up),

@@ -17,7 +17,7 @@
 enum server_condition servers[16];
 bool is_away[NODES], is_blocked[NODES];
 uint32_t lost_server[NODES];
-bool has_flows[16];
+bool has_flows[16], has_lbhost[16];
 enum hf_udp_ports udp_ports[16];
 uint32_t probes[16];
 
@@ -32,6 +32,7 @@ static struct node {
 	bool is_source_empty;
 } nodes[NODES];
 static struct hf_ms now;
+static bool compares_contacts, are_nodes_ready;
 
 static uint32_t server_of(const struct hf_pool_member *member)
 {
@@ -148,12 +149,47 @@ static void report_udp_ports(struct hf_health *h)
 	}
 }
 
+static bool returns_probes(void *node, const struct hf_pool_member *member, bool is_expected)
+{
+	const ptrdiff_t i = (struct node *)node - nodes;
+	const uint32_t server = server_of(member);
+
+	(void)is_expected;
+	return has_lbhost[server] && servers[server] != SILENT && !is_blocked[i] &&
+	       lost_server[i] != server;
+}
+
+static void update_contacts(int i)
+{
+	uint64_t peers[NODES];
+	struct hf_contact_inputs inputs = { peers,	    0,	      true, are_nodes_ready,
+					    returns_probes, &nodes[i] };
+
+	for (int other = 0; other < NODES; other++)
+		if (other != i && !is_away[i] && !is_away[other])
+			peers[inputs.peer_count++] = ids[other];
+	hf_health_update_contacts(nodes[i].health, &inputs, now);
+}
+
+void cluster_compare_contacts(bool are_ready)
+{
+	compares_contacts = true;
+	are_nodes_ready = are_ready;
+}
+
+bool node_yields_vips(int node)
+{
+	return hf_health_pool_contact(nodes[node].health, nodes[node].config->pools).yields_vips;
+}
+
 static void run_node(int i)
 {
 	struct node *n = &nodes[i];
 
 	if (!is_blocked[i])
 		answer_probes(n->health, lost_server[i]);
+	if (compares_contacts && now.ms % 200 == 0)
+		update_contacts(i);
 	hf_health_tick(n->health, now);
 	if (now.ms % 1000 == 0) {
 		hf_health_update_removed(n->health, n->members, find_flows, NULL, now);
@@ -291,6 +327,8 @@ int cluster_stop(void **state)
 	memset(servers, 0, sizeof(servers));
 	memset(lost_server, 0, sizeof(lost_server));
 	memset(has_flows, 0, sizeof(has_flows));
+	memset(has_lbhost, 0, sizeof(has_lbhost));
+	compares_contacts = false;
 	memset(is_away, 0, sizeof(is_away));
 	memset(is_blocked, 0, sizeof(is_blocked));
 	return 0;

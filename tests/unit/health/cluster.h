@@ -21,7 +21,8 @@ extern enum hf_udp_ports udp_ports[16]; /* as lbhost reports them; closed at the
 extern uint32_t probes[16];		/* of each server, so far */
 extern bool is_away[NODES];		/* it runs, but exchanges no notices */
 extern bool is_blocked[NODES];		/* its probes get no answer */
-extern uint32_t lost_server[NODES];	/* the same for one server only; 0: none */
+extern bool has_lbhost[16];
+extern uint32_t lost_server[NODES]; /* the same for one server only; 0: none */
 
 /* `pools` is YAML: the entries of that list. The first pool gets a service. */
 void cluster_start(const char *pools);
@@ -45,6 +46,10 @@ struct hf_health *node_health(int node);
 struct hf_ms cluster_now(void);
 void node_override(int node, const char *target, struct hf_override override);
 void node_end_override(int node, const char *target, struct hf_override override);
+
+/* From now on, nodes compare their contacts. `are_ready`: they serve already. */
+void cluster_compare_contacts(bool are_ready);
+bool node_yields_vips(int node);
 
 /* Returns the backend of the first pool as the node would plan it now. */
 const struct hf_backend_status *node_backend(int node, const char *name);
