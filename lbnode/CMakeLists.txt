@@ -331,6 +331,16 @@ target_link_libraries(lbnode_balance_core PUBLIC lbnode_health_core m)
 add_library(lbnode_balance STATIC balance/balancer.c)
 target_link_libraries(lbnode_balance PUBLIC lbnode_passive lbnode_balance_core)
 
+# When both ends of a connection are reset. Without I/O.
+add_library(lbnode_resets_core STATIC
+    resets/core/resets.c
+    resets/core/segment.c)
+target_link_libraries(lbnode_resets_core PUBLIC lbnode_homes_core)
+
+# Sends tickles and resets.
+add_library(lbnode_resets STATIC resets/reset_sender.c)
+target_link_libraries(lbnode_resets PUBLIC lbnode_homes lbnode_resets_core)
+
 # Whether routers deliver packets for VIPs. Without I/O.
 add_library(lbnode_reach_core STATIC
     reach/core/blackhole_detection.c
@@ -431,4 +441,4 @@ target_link_libraries(lbnode_control PUBLIC lbnode_balance lbnode_reach lbnode_c
                       lbnode_control_core lbnode_migration_core m)
 
 add_executable(lbnode events.c warm_start.c loop_steps.c main.c open_steps.c run.c steps.c)
-target_link_libraries(lbnode PRIVATE lbnode_control lbnode_migration)
+target_link_libraries(lbnode PRIVATE lbnode_control lbnode_resets lbnode_migration)

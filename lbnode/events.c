@@ -138,6 +138,7 @@ static void run_once_a_second(struct hf_parts *p)
 		p->planner, p->forwarding, p->home_updater, p->passive, p->health });
 	hf_health_setup_mark_own_backends(&p->checks.runner, p->forwarding);
 	hf_own_backend_tick(&p->own_backend);
+	hf_reset_sender_read_plan(&p->reset_sender);
 	report_to_feed(p);
 }
 
@@ -157,6 +158,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_changes_tick(p->changes);
 	hf_drain_sync_learn(&p->drain_sync);
 	hf_home_updater_tick(p->home_updater);
+	hf_reset_sender_tick(&p->reset_sender);
 	hf_drain_sync_share_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->backends, &p->homes->agents);
 	hf_passive_tick(p->passive);
@@ -350,6 +352,7 @@ void hf_on_plan_applied(void *context, const struct hf_plan *plan)
 	struct hf_parts *p = context;
 
 	hf_flows_on_plan_change(&p->flows);
+	hf_reset_sender_read_plan(&p->reset_sender);
 	/* The first plan comes before the balancer exists. */
 	if (p->balancer)
 		hf_balancer_on_plan_change(p->balancer, plan);

@@ -236,6 +236,26 @@ static void close_l2_socket(struct hf_parts *p)
 	hf_l2_announcer_close(&p->l2_announcer);
 }
 
+static int open_resets(struct hf_parts *p)
+{
+	const struct hf_reset_sender_deps deps = {
+		.forwarding = p->forwarding,
+		.backends = p->backends,
+		.dataplane = p->dataplane,
+		.sharing = &p->flows.sharing,
+		.agents = &p->homes->agents,
+		.home_updater = p->home_updater,
+	};
+
+	hf_reset_sender_open(&p->reset_sender, &deps);
+	return 0;
+}
+
+static void close_resets(struct hf_parts *p)
+{
+	hf_reset_sender_close(&p->reset_sender);
+}
+
 static int open_control(struct hf_parts *p)
 {
 	return hf_control_open(&p->control, p->lbnode.instance);
@@ -597,6 +617,7 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "changes' state", open_changes, close_changes },
 	{ "first plan", apply_first_plan, NULL },
 	{ "settled slots", open_home_updater, close_home_updater },
+	{ "resets", open_resets, close_resets },
 	{ "passive health", open_passive_health, close_passive_health },
 	{ "balancer", open_balancer, close_balancer },
 	{ "shared drains", open_drain_sync, NULL },

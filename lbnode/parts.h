@@ -24,6 +24,7 @@
 #include "lbnode/network/kernel_reconcile.h"
 #include "lbnode/own_backend/own_backend.h"
 #include "lbnode/reach/vip_probes.h"
+#include "lbnode/resets/reset_sender.h"
 #include "lbnode/sync/sync_client.h"
 #include "lib/cluster/keys.h"
 #include "lib/daemon/signals.h"
@@ -60,6 +61,7 @@ struct hf_parts {
 	/* Homes: which backend has the existing connections of each Maglev bucket. */
 	struct hf_all_homes *homes;
 	struct hf_home_updater *home_updater;
+	struct hf_reset_sender reset_sender;
 	/* Exchanges draining services and backends with the other nodes. */
 	struct hf_drain_sync drain_sync;
 	/* The connection to syncd, the gossip daemon. */

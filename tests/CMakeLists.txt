@@ -75,6 +75,7 @@ hf_test(unit key_files holdfast_socket)
 target_sources(key_files_test PRIVATE ${PROJECT_SOURCE_DIR}/lbctl/doctor/keys.c ${PROJECT_SOURCE_DIR}/syncd/keygen.c)
 hf_test(unit flows/answer_rates lbnode_flows_core)
 hf_test(unit homes/summary lbnode_homes_core)
+hf_test(unit resets lbnode_resets_core)
 hf_test(unit host_doctor holdfast_next_hop PkgConfig::JANSSON)
 target_sources(host_doctor_test PRIVATE ${PROJECT_SOURCE_DIR}/lbhost/doctor/listeners.c ${PROJECT_SOURCE_DIR}/lbhost/doctor/ruleset.c
                ${PROJECT_SOURCE_DIR}/lbhost/vips.c)

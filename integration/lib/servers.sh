@@ -23,8 +23,8 @@ http {
     keepalive_requests 1000000;
     $(printf "%s_temp_path $at/nginx; " client_body proxy fastcgi uwsgi scgi)
     server {
-        listen [::]:$NGINX ipv6only=off;
-        listen [::]:$PROXIED_NGINX ipv6only=off;
+        listen [::]:$NGINX ipv6only=off backlog=4096;
+        listen [::]:$PROXIED_NGINX ipv6only=off backlog=4096;
         add_header X-Request \$uri;
         return 200 "$1\n";
     }

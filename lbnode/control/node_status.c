@@ -432,8 +432,9 @@ static void fill_lacking_contact(const struct hf_node_status_deps *deps,
 			to, HOLDFAST__PROBLEM__BACKEND_NOT_REACHED,
 			HF_FORMAT(
 				"this node leaves pool %s to other nodes, because only they reach "
-				"backend %s",
-				pool->name, c.unreached->name),
+				"backend %s%s%s",
+				pool->name, c.unreached->name,
+				source ? "; its tunnels come from " : "", source ?: ""),
 			source ? HF_FORMAT("Run `lbhost enable --nodes %s` on each backend.",
 					   source)
 			       : "Check the route to it, and that its firewall admits this node.");

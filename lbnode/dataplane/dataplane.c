@@ -125,6 +125,7 @@ static int map_shared_state(struct hf_dataplane *dp)
 	dp->unreconciled_backends = dp->bpf->bss->unreconciled_backends;
 	dp->returning_backends = &dp->bpf->bss->returning_backends;
 	dp->has_filter = dp->bpf->bss->has_filter;
+	dp->wanted_reports = dp->bpf->bss->wanted_reports;
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;
 	dp->do_tables_differ = dp->bpf->bss->do_tables_differ;
 	dp->ever_visible_services = dp->bpf->bss->ever_visible_services;

@@ -66,6 +66,7 @@ struct hf_dataplane {
 	struct hf_returning_backends *returning_backends;
 	uint32_t *ever_visible_services;
 	bool *has_filter, *has_failed_over, *do_tables_differ;
+	uint8_t *wanted_reports;
 	/* Copied from struct hf_dataplane_settings. */
 	uint8_t secret[16];
 	/* The values last set, to detect changes. */

@@ -4,7 +4,7 @@
  * selects the callback.
  *
  * - held: fragments for lbnode to queue, and oversized packets for it to fragment.
- * - queries: questions about unknown flows, and requests to export a flow to other nodes.
+ * - queries: questions about unknown flows, requests to export a flow, and reported segments.
  * - claims: backends' reports that they have a connection, and test packets (probes).
  */
 #include "lbnode/dataplane/rings.h"
@@ -31,7 +31,10 @@ static int dispatch_query(void *context, void *data, size_t size)
 {
 	struct hf_rings *r = context;
 
-	r->on_query(r->context, data, size);
+	if (size == sizeof(struct hf_segment_report))
+		r->on_segment(r->segment_context, data);
+	else
+		r->on_query(r->context, data, size);
 	return 0;
 }
 

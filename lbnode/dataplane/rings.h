@@ -4,7 +4,7 @@
  *
  * - held: fragments that must wait for their datagram's first one, and oversized packets, which
  *   lbnode must fragment.
- * - queries: questions about unknown flows, and requests to export a flow to other nodes.
+ * - queries: questions about unknown flows, requests to export a flow, and reported segments.
  * - claims: backends' reports that they have a connection, and test packets (probes).
  */
 #ifndef HF_LBNODE_RINGS_H
@@ -14,6 +14,7 @@
 #include <stdint.h>
 
 #include "lbnode/bpf/maps/types.h"
+#include "lbnode/bpf/other/segment_report_types.h"
 #include "lbnode/bpf/other/vip_probe_types.h"
 #include "lib/packet/returns.h"
 
@@ -34,6 +35,8 @@ struct hf_rings {
 	void *probe_context;
 	void (*on_vip_probe)(void *context, const struct hf_vip_probe *probe);
 	void *vip_probe_context;
+	void (*on_segment)(void *context, const struct hf_segment_report *report);
+	void *segment_context;
 	uint32_t consumed, max_count; /* used during hf_rings_consume_held() */
 };
 

@@ -385,6 +385,11 @@ void hf_home_updater_set_nodes(struct hf_home_updater *u, uint64_t self, const u
 	}
 }
 
+struct hf_node_rank hf_home_updater_rank(const struct hf_home_updater *u)
+{
+	return u->rank;
+}
+
 uint64_t hf_home_updater_count_flows(const struct hf_home_updater *u, uint16_t id)
 {
 	const struct hf_sweeper *sweeper = &u->deps.flows->sweeper;

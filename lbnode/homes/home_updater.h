@@ -46,6 +46,7 @@ void hf_home_updater_tick(struct hf_home_updater *updater);
  * connections, so that the counts of all nodes add up. */
 void hf_home_updater_set_nodes(struct hf_home_updater *updater, uint64_t self,
 			       const uint64_t *nodes, uint32_t count);
+struct hf_node_rank hf_home_updater_rank(const struct hf_home_updater *updater);
 
 /* Returns this node's share of the backend's flows, as hf_agent_count_flows() does. For display
  * only. */

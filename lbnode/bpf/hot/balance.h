@@ -170,7 +170,10 @@ HF_INLINE struct hf_outcome hf_forward_to_backend(hf_context *ctx, const struct 
 
 	hf_account_to_service(f->service->id, f);
 	if (!backend)
-		return hf_should_continue(f->outcome) ? hf_reject_or_drop(f->service) : f->outcome;
+		return hf_should_continue(f->outcome) ? hf_reject_or_drop(ctx, f->service)
+						      : f->outcome;
+	if (hf_starts_flow(f->packet) && hf_wants_reports(f->service, HF_REPORT_SYNS))
+		hf_report_segment(ctx, f->service->pool, f->backend_id, false);
 	hf_account_to_backend(f->backend_id, f);
 	in.ttl = f->goes_to_home ? HF_RETURN_TTL
 				 : hf_return_ttl_for(f->service, backend, f->backend_id);

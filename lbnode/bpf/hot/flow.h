@@ -20,6 +20,7 @@
 #include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/maps/penalties.h"
 #include "lbnode/bpf/hot/source.h"
+#include "lbnode/bpf/other/segment_report.h"
 #include "lib/packet/returns.h"
 
 /* Working state while a packet's backend is selected. */
@@ -376,8 +377,10 @@ HF_INLINE struct hf_outcome hf_validate_new_flow(const struct hf_service_table *
 }
 
 /* Returns the outcome for an unfragmented packet that no backend can serve. */
-HF_INLINE struct hf_outcome hf_reject_or_drop(const struct hf_service *service)
+HF_INLINE struct hf_outcome hf_reject_or_drop(hf_context *ctx, const struct hf_service *service)
 {
+	if (hf_wants_reports(service, HF_REPORT_DENIED))
+		hf_report_segment(ctx, service->pool, HF_NO_BACKEND, false);
 	return service->rejects ? hf_tail_call_or_drop(HF_PROG_REJECT)
 				: hf_drop(HF_COUNT_DROP_NO_BACKEND);
 }

@@ -127,6 +127,8 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 						   struct hf_packed_fields fields,
 						   struct hf_flow *f, __u8 tcp_flags, __u8 family)
 {
+	if (hf_is_syn(tcp_flags) && hf_wants_reports(f->service, HF_REPORT_SYNS))
+		return hf_to_general_path();
 	if (hf_is_syn(tcp_flags) && hf_pool_mode_of(f->service) == HF_POOL_PINS_ALL &&
 	    !f->service->is_stateless)
 		hf_prefetch_new_flow(f);

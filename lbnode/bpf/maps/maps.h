@@ -69,6 +69,8 @@ struct hf_returning_backends returning_backends = {};
 /* By pool id: whether a backend is down and its connections are being reset, while at most one
  * backend is left that may have connections. */
 bool has_failed_over[HF_MAX_POOLS] = {};
+/* By pool id: bits of enum hf_report_kind. */
+__u8 wanted_reports[HF_MAX_POOLS] = {};
 /* By pool id: whether other nodes may have another Maglev table for the pool
  * (plan/core/disagreement.h). */
 bool do_tables_differ[HF_MAX_POOLS] = {};
@@ -128,6 +130,7 @@ __u32 stray_drop_end_epoch = 0;
  * warning. Each holds the time up to which its rate has been used. */
 __u64 pool_tries_until = 0;
 __u64 young_flows_until = 0;
+__u64 reports_until[2] = {}; /* the second is for SYNs */
 __u64 oversized_until = 0;
 __u64 unreported_until = 0;
 

@@ -64,6 +64,11 @@
 #define HF_LIMIT_EXPORTS_US    200
 #define HF_LIMIT_EXPORTS_BURST 4096
 
+/* Segments reported to lbnode, for all CPUs: 20,000 per second. Bursts fill at most half of the
+ * ring. */
+#define HF_LIMIT_REPORTS_US    50
+#define HF_LIMIT_REPORTS_BURST 1024
+
 /* Sample pins, per backend and per service. Most TCP connections need no pin (flow table entry),
  * but a few get one, so that passive health checks and metrics can watch them. */
 #define HF_SAMPLE_PIN_US    100000

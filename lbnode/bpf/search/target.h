@@ -21,7 +21,8 @@ struct hf_target {
 	__u16 peer;    /* the node's index in the cluster table; 0: the packet goes to a backend */
 	__u16 backend; /* the backend's id */
 	bool is_guess; /* no node knows whether this backend has the flow */
-	bool is_pool_scan; /* an unlikely backend, so the packet does not count as its traffic */
+	bool is_pool_scan;   /* an unlikely backend, so the packet does not count as its traffic */
+	bool is_last_resort; /* the search has found no backend that has the flow */
 	bool origin_wants_back; /* the origin wants the packet back if no node knows the flow */
 	/* Outer TTL; 0: the default. HF_RETURN_TTL requests a backend to return the packet if it
 	 * lacks the connection. It shows a peer that backends have done so already. */
@@ -149,10 +150,13 @@ HF_INLINE struct hf_outcome hf_send_to_backend(hf_context *ctx, const struct hf_
 	__u8 encapsulation;
 
 	if (!backend)
-		return meta->kind == HF_KIND_WHOLE && service ? hf_reject_or_drop(service)
+		return meta->kind == HF_KIND_WHOLE && service ? hf_reject_or_drop(ctx, service)
 							      : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	if (service && !to->is_pool_scan)
 		hf_account_unknown(meta, service, to->backend);
+	if (service && to->is_last_resort && meta->kind == HF_KIND_WHOLE &&
+	    hf_wants_reports(service, HF_REPORT_DENIED))
+		hf_report_segment(ctx, service->pool, to->backend, false);
 	if (meta->kind == HF_KIND_FIRST_FRAGMENT)
 		hf_record_first_fragment(0, to->backend, to->ttl);
 	encapsulation = backend->encapsulation;

@@ -210,6 +210,7 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 		hf_create_pin(&flow);
 	*to = (struct hf_target){ .backend = step->backend,
 				  .is_guess = true,
+				  .is_last_resort = !step->requests_return,
 				  .ttl = hf_final_ttl(step) };
 	return hf_continue();
 }
@@ -313,6 +314,17 @@ HF_INLINE struct hf_outcome hf_find_target(hf_context *ctx, const struct hf_pack
 	return hf_execute_step(meta, service, facts, &step, pin_cell, to);
 }
 
+/* Not static, so that the verifier checks it only once. */
+__attribute__((noinline)) int hf_report_stray(hf_context *ctx)
+{
+	const struct hf_packet_meta *meta = hf_current_packet();
+	const struct hf_service *service = meta ? hf_service_of(meta) : NULL;
+
+	if (service && meta->kind == HF_KIND_WHOLE && hf_wants_reports(service, HF_REPORT_DENIED))
+		hf_report_segment(ctx, service->pool, HF_NO_BACKEND, true);
+	return 0;
+}
+
 /* Handles a packet of an unknown flow: runs one step of the search, and sends the packet on. */
 HF_INLINE struct hf_outcome hf_handle_unknown(hf_context *ctx)
 {
@@ -327,6 +339,8 @@ HF_INLINE struct hf_outcome hf_handle_unknown(hf_context *ctx)
 		meta->origin = c ? c->self : 0;
 	o = meta->kind == HF_KIND_LATER_FRAGMENT ? hf_target_later_fragment(ctx, meta, &to)
 						 : hf_find_target(ctx, meta, &to);
+	if (o.bits == hf_drop(HF_COUNT_DROP_STRAY).bits)
+		hf_report_stray(ctx);
 	return hf_should_continue(o) ? hf_send_to_target(ctx, c, meta, &to) : o;
 }
 

@@ -100,6 +100,14 @@ bool hf_cause_mentions_refusal(const struct hf_cause *cause)
 	return cause->code == HF_CAUSE_REFUSED || strstr(cause->text, strerror(ECONNREFUSED));
 }
 
+bool hf_cause_mentions_full_server(const struct hf_cause *cause)
+{
+	/* The words of Redis, MySQL and PostgreSQL. */
+	return strstr(cause->text, "max number of clients") ||
+	       strstr(cause->text, "Too many connections") ||
+	       strstr(cause->text, "too many clients");
+}
+
 enum hf_failure hf_failure_classify(const struct hf_cause *cause)
 {
 	return row_of(cause->code).failure;

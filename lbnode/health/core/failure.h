@@ -64,6 +64,9 @@ bool hf_cause_code_is_valid(uint32_t code);
  * or libcurl. */
 bool hf_cause_mentions_refusal(const struct hf_cause *cause);
 
+/* Whether the text quotes a server that has reached its limit of connections. */
+bool hf_cause_mentions_full_server(const struct hf_cause *cause);
+
 enum hf_failure hf_failure_classify(const struct hf_cause *cause);
 
 /* Whether a healthy backend would fail with this cause if it merely lacked the `role` (primary or

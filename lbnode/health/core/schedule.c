@@ -138,6 +138,15 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t,
 	       (was_pool_silent && !hf_health_suspects_pool_outage(t));
 }
 
+/* Whether a failed probe counts as passed. A server that is full can't tell its role, but serves
+ * the clients that it has. So it is not failed over, if it was known to be up. */
+static bool is_merely_full(const struct hf_health_target *t, const struct hf_cause *cause)
+{
+	return hf_config_pool_fails_over(t->pool) && hf_cause_mentions_full_server(cause) &&
+	       !t->pending.reason && hf_rise_fall_is_up(&t->check) &&
+	       (t->has_passed || t->check.state == HF_RISE_FALL_UP);
+}
+
 /* Counts the result of the target's probe, and updates everything that depends on it. */
 static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool passed,
 			 const struct hf_cause *cause, struct hf_ms now)
@@ -145,6 +154,7 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	const bool was_silent = t->failover.is_silent;
 
 	t->probe_id = 0;
+	passed = passed || is_merely_full(t, cause);
 	t->has_answered |= has_answered(t, passed, cause);
 	hf_verification_handle_result(h, t, passed, cause, now);
 	if (t->verification.is_extra_probe)

@@ -15,11 +15,13 @@
 #include "lbnode/homes/core/agents.h"
 
 #include <errno.h>
+#include <stdlib.h>
 #include <sys/param.h>
 
 #define PROBE_INTERVAL_MS     1000
 #define MAX_UNANSWERED_PROBES 4
 #define LIST_INTERVAL_MS      5000
+#define WATCHED_INTERVAL_MS   1000
 #define SLOW_INTERVAL_MS      10000 /* for backends that seem to have no lbhost */
 /* How long the version in a returned probe counts; this outlasts two lost probes. */
 #define VERSION_LIFETIME_MS (SLOW_INTERVAL_MS * 7 / 2)
@@ -72,6 +74,8 @@ static bool is_after_pool_changes(const struct hf_agent_state *agent, struct hf_
 
 void hf_agent_free_lists(struct hf_agent_state *agent)
 {
+	free(agent->tuples.all);
+	agent->tuples = (struct hf_conn_tuples){ .count = 0 };
 	hf_conn_list_free(&agent->list);
 	hf_conn_list_free(&agent->always_pinned_conns);
 }
@@ -369,6 +373,17 @@ bool hf_agents_is_list_pending(const struct hf_agents *agents, uint16_t id)
 	return agent->list_port && (!agent->list_due_at.ms || agent->is_fetching);
 }
 
+void hf_agents_watch(struct hf_agents *agents, uint16_t id, struct hf_ms now)
+{
+	agents->by_backend[id].watched_until.ms = now.ms + LIST_INTERVAL_MS;
+}
+
+void hf_agents_request_list(struct hf_agents *agents, uint16_t id, struct hf_ms now)
+{
+	hf_agents_watch(agents, id, now);
+	agents->by_backend[id].list_due_at.ms = 0;
+}
+
 /* Returns when the next list is due. If the last one predates the last change of a pool, the next
  * one comes early in two cases. The last one was empty, which signals that a drain has ended. Or it
  * exceeded the quota, and fewer connections may need pins now. */
@@ -476,12 +491,12 @@ static void update_visibility(struct hf_agents *agents, struct hf_agent_state *a
 		(agent->ever_visible_services | agent->visible_services) & ~hidden;
 }
 
-static int64_t time_to_next_list(const struct hf_fetch_result *result)
+static int64_t time_to_next_list(const struct hf_fetch_result *result, bool is_watched)
 {
 	const int64_t for_entries = result->entries / NORMAL_ENTRIES_PER_MS;
 	const int64_t for_cost = (int64_t)MIN(result->cost_ms, COST_MS_MAX) * INTERVAL_PER_COST_MS;
 
-	return MAX(LIST_INTERVAL_MS, MAX(for_entries, for_cost));
+	return MAX(is_watched ? WATCHED_INTERVAL_MS : LIST_INTERVAL_MS, MAX(for_entries, for_cost));
 }
 
 /* A list beyond its quota is fetched in vain, and the next one will hardly be shorter. */
@@ -529,7 +544,8 @@ void hf_agents_on_fetch_done(struct hf_agents *agents, uint16_t id,
 	if (agent->list_due_at.ms && result->error)
 		agent->list_due_at.ms = agent->backoff_until.ms + time_to_retry(agent);
 	else if (agent->list_due_at.ms)
-		agent->list_due_at.ms = now.ms + time_to_next_list(result);
+		agent->list_due_at.ms =
+			now.ms + time_to_next_list(result, now.ms < agent->watched_until.ms);
 	if (!result->error)
 		agent->lists_over_quota = 0;
 	else if (result->error == -EDQUOT && agent->lists_over_quota < QUOTA_DOUBLINGS_MAX)

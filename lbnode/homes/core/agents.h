@@ -18,6 +18,7 @@
 #define HF_LBNODE_HOMES_AGENTS_H
 
 #include "lbnode/bpf/maps/types.h"
+#include "lbnode/bpf/other/segment_report_types.h"
 #include "lbnode/homes/core/conn_list.h"
 #include "lbnode/homes/core/listed_drains.h"
 #include "lbnode/homes/core/removed_vips.h"
@@ -31,6 +32,12 @@ struct hf_pool_stability {
 	struct hf_ms stable_at; /* when the last of the stable pools became stable */
 	uint32_t generation;	/* increases with each change of any of the pools */
 	bool are_all_stable;
+};
+
+/* Connections with their addresses, which only resets need (resets/core/resets.h). */
+struct hf_conn_tuples {
+	struct hf_conn_tuple *all;
+	uint32_t count;
 };
 
 /* What this node knows of one backend's agent. */
@@ -83,6 +90,8 @@ struct hf_agent_state {
 	/* The last list's connections in pools without homes, where each has a pin. They are stored
 	 * only to show to which pool a pin belongs. */
 	struct hf_conn_list always_pinned_conns;
+	struct hf_conn_tuples tuples; /* of the last list, up to a limit */
+	struct hf_ms watched_until;   /* see hf_agents_watch() */
 	/* Which removed VIPs still have connections here. */
 	struct hf_removed_vips_usage removed_vips;
 	struct hf_listed_drains drains; /* the drains that have connections in the last list */
@@ -165,6 +174,11 @@ void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_retur
 				 struct hf_ms now);
 /* Returns whether the agent has lately returned a probe, and with a lower version than this. */
 bool hf_agent_is_older_than(const struct hf_agent_state *agent, uint8_t version, struct hf_ms now);
+
+/* For the next seconds, has the backend's lists fetched often, and all their tuples kept. */
+void hf_agents_watch(struct hf_agents *agents, uint16_t id, struct hf_ms now);
+/* Watches the backend, and makes its list due at once. */
+void hf_agents_request_list(struct hf_agents *agents, uint16_t id, struct hf_ms now);
 
 /* Returns whether a connection list is due. If so, fills *request, and the caller must fetch the
  * list. */

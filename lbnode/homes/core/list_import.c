@@ -19,7 +19,12 @@
 #include <errno.h>
 
 #include "lbnode/bpf/maps/service_table.h"
+#include "lib/base/array.h"
 #include "lib/packet/flow_hash.h"
+
+/* The tuples that are kept of all backends together, and of one that is watched. */
+#define TUPLES_MAX	   524288
+#define WATCHED_TUPLES_MAX 262144
 
 /* Returns whether the pool uses homes, or may have to: `old_services`, the previous service table,
  * is set while a service changes its pool. */
@@ -44,6 +49,8 @@ static bool needs_no_connections(const struct hf_all_homes *homes, uint16_t back
 bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struct hf_ms now)
 {
 	struct hf_all_homes *homes = import->homes;
+	const struct hf_agent_state *agent = &homes->agents.by_backend[backend];
+	const bool is_watched = now.ms < agent->watched_until.ms;
 	struct hf_conn_list_request request;
 	const bool is_list_due = hf_agents_start_fetch(&homes->agents, backend, &request, now);
 
@@ -51,8 +58,8 @@ bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struc
 		return false;
 	/* Without connections, the list only shows which services' sockets lbhost can see; those in
 	 * a container are hidden from it. */
-	request.only_services |= needs_no_connections(homes, backend) &&
-				 now.ms >= homes->agents.by_backend[backend].needs_lists_until.ms;
+	request.only_services |= needs_no_connections(homes, backend) && !is_watched &&
+				 now.ms >= agent->needs_lists_until.ms;
 	*import = (struct hf_list_import){
 		homes,
 		import->sharing,
@@ -62,7 +69,9 @@ bool hf_list_import_start(struct hf_list_import *import, uint16_t backend, struc
 		.is_port_check = !is_list_due,
 		.result.removed_vips.generation = homes->removed_vips.generation,
 		.list = { .as_of = now, .ticket = request.ticket },
-		.pools_generation = homes->agents.by_backend[backend].stability.generation,
+		.tuples_max = is_watched ? WATCHED_TUPLES_MAX
+					 : TUPLES_MAX / (homes->memberships->count + 1),
+		.pools_generation = agent->stability.generation,
 		.quota = hf_sweeper_list_quota(import->sweeper, backend)
 	};
 	return true;
@@ -174,6 +183,15 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 	return store_connection(import, entry, slot->home);
 }
 
+static void store_tuple(struct hf_list_import *import, const struct hf_service *s,
+			const struct hf_packet *flow)
+{
+	struct hf_conn_tuples *tuples = &import->tuples;
+
+	if (tuples->count < import->tuples_max && HF_ARRAY_RESERVE(tuples->all, tuples->count + 1))
+		tuples->all[tuples->count++] = hf_tuple_of(flow, s->pool);
+}
+
 /* Adds one entry: the list's age, its CPU cost, a service's visibility, or a connection.
  * `reported->value` depends on the kind. Returns false if the quota or the memory is exhausted. */
 bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list_entry *reported)
@@ -194,8 +212,10 @@ bool hf_list_import_add(struct hf_list_import *import, const struct hf_conn_list
 	s = hf_service_find(import->homes->services, &reported->flow);
 	if (!s || !hf_is_stateful_tcp(s))
 		return true;
-	if (reported->kind != HF_CONN_ENTRY_SERVICE)
+	if (reported->kind != HF_CONN_ENTRY_SERVICE) {
+		store_tuple(import, s, &reported->flow);
 		return add_connection(import, s, reported);
+	}
 	/* Visible sockets count even if the backend is not in the service's pool. The machine may
 	 * be in that pool under another address, and a replicated pin may then lead here. lbhost
 	 * can tell whether it has that connection, too. */
@@ -404,8 +424,12 @@ void hf_list_import_finish(struct hf_list_import *import, int error, struct hf_m
 		hf_agent_free_lists(agent);
 		agent->list = import->list;
 		agent->always_pinned_conns = import->always_pinned_conns;
+		agent->tuples = import->tuples;
 		import->list.cell = import->always_pinned_conns.cell = NULL;
+	} else {
+		free(import->tuples.all);
 	}
+	import->tuples = (struct hf_conn_tuples){ .count = 0 };
 	hf_conn_list_free(&import->list);
 	hf_conn_list_free(&import->always_pinned_conns);
 	import->result.error = error;

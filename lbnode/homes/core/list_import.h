@@ -29,6 +29,8 @@ struct hf_list_import {
 	/* The connections read so far. Those of pools without homes, where each connection gets a
 	 * pin anyway, are stored apart. */
 	struct hf_conn_list list, always_pinned_conns;
+	struct hf_conn_tuples tuples;
+	uint32_t tuples_max;
 	/* Both as of the start of the import. The generation rises when any of the backend's pools
 	 * changes. */
 	uint32_t pools_generation, quota;

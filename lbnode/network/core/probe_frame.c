@@ -6,7 +6,6 @@
 
 #include <string.h>
 
-#include "lbnode/bpf/hot/outer.h"
 #include "lib/packet/returns.h"
 
 /* The probe's source address belongs to nobody: the dummy address 192.0.0.8 (RFC 7600), or 100:: of
@@ -48,34 +47,44 @@ static uint16_t write_reset_packet(uint32_t *out, const struct hf_return_probe_p
 
 /* Sets a source port that only root can bind, which shows that no ordinary user has sent the
  * probe. */
-static void use_privileged_port(struct udphdr *udp, uint32_t entropy)
+static void use_privileged_port(uint8_t *udp, uint32_t entropy)
 {
-	udp->source = htons(HF_PRIVILEGED_PORTS - 1 - entropy % HF_PROBE_PORTS);
+	const uint16_t port = htons(HF_PRIVILEGED_PORTS - 1 - entropy % HF_PROBE_PORTS);
+
+	memcpy(udp, &port, sizeof(port));
 }
 
-/* Writes the probe as an Ethernet frame, encapsulated as the data plane would do it. Returns the
- * frame's length. */
+size_t hf_tunnel_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX], const struct hf_backend *backend,
+			     const struct hf_nexthop *nexthop, const struct hf_inner_info *inner,
+			     const void *packet)
+{
+	const uint32_t outer_length = hf_outer_length(backend->encapsulation);
+	const uint16_t type = hf_ethertype_of(backend->encapsulation, inner);
+	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], outer[HF_PROBE_FRAME_MAX / 4];
+	const size_t l2_length = hf_write_ethernet(ethernet, nexthop, type) - (void *)ethernet;
+
+	hf_write_outer(outer, (void *)outer + sizeof(outer), backend, backend->encapsulation, inner,
+		       outer_length);
+	memcpy(frame, ethernet, l2_length);
+	memcpy(frame + l2_length, outer, outer_length);
+	memcpy(frame + l2_length + outer_length, packet, inner->length);
+	return l2_length + outer_length + inner->length;
+}
+
 size_t hf_probe_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX],
 			    const struct hf_return_probe_params *params)
 {
 	const uint8_t encapsulation = params->backend->encapsulation;
-	const uint32_t outer_length = hf_outer_length(encapsulation);
-	uint32_t ethernet[HF_L2_LENGTH_MAX / 4 + 1], packet[HF_PROBE_FRAME_MAX / 4];
+	uint32_t packet[HF_PROBE_FRAME_MAX / 4];
 	const struct hf_inner_info inner = { .entropy = params->entropy,
-					     .length = write_reset_packet(packet + outer_length / 4,
-									  params),
+					     .length = write_reset_packet(packet, params),
 					     .family = params->vip.family,
 					     .ttl = HF_RETURN_TTL };
-	const uint16_t type = hf_ethertype_of(encapsulation, &inner);
-	const size_t l2_length =
-		hf_write_ethernet(ethernet, params->nexthop, type) - (void *)ethernet;
+	const size_t length =
+		hf_tunnel_frame_write(frame, params->backend, params->nexthop, &inner, packet);
 
-	hf_write_outer(packet, (void *)packet + sizeof(packet), params->backend, encapsulation,
-		       &inner, outer_length);
 	/* Only GUE tunnels have a UDP header. */
 	if (encapsulation == hf_as_gue(encapsulation) && !params->is_unprivileged)
-		use_privileged_port((void *)packet + outer_length - HF_GUE_BYTES, params->entropy);
-	memcpy(frame, ethernet, l2_length);
-	memcpy(frame + l2_length, packet, outer_length + inner.length);
-	return l2_length + outer_length + inner.length;
+		use_privileged_port(frame + length - inner.length - HF_GUE_BYTES, params->entropy);
+	return length;
 }

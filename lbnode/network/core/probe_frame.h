@@ -7,7 +7,7 @@
 #include <stdbool.h>
 #include <stddef.h>
 
-#include "lbnode/bpf/maps/types.h"
+#include "lbnode/bpf/hot/outer.h"
 #include "lib/net/address.h"
 
 #define HF_PROBE_FRAME_MAX 136
@@ -24,8 +24,13 @@ struct hf_return_probe_params {
 	bool is_unprivileged; /* with GUE, don't use a privileged source port */
 };
 
-/* Writes a probe (lib/packet/returns.h), encapsulated for the backend as the data plane would do
- * it. Returns the frame's length. */
+/* Encapsulates a TCP segment without options or data as the data plane would do it. Returns the
+ * frame's length. */
+size_t hf_tunnel_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX], const struct hf_backend *backend,
+			     const struct hf_nexthop *nexthop, const struct hf_inner_info *inner,
+			     const void *packet);
+
+/* The same for a probe (lib/packet/returns.h). */
 size_t hf_probe_frame_write(uint8_t frame[HF_PROBE_FRAME_MAX],
 			    const struct hf_return_probe_params *probe);
 

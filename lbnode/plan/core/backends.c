@@ -367,6 +367,11 @@ uint32_t hf_backends_count_in_use(const struct hf_backends *b, uint32_t first, u
 	return count;
 }
 
+void hf_backends_hold(struct hf_backends *b, uint16_t id, struct hf_ms until)
+{
+	b->info[id].held_until = until;
+}
+
 void hf_backends_set_may_lack_pins(struct hf_backends *b, bool may_lack_pins)
 {
 	b->may_lack_pins = may_lack_pins;
@@ -405,6 +410,7 @@ void hf_backends_on_sweep_done(struct hf_backends *b, const uint32_t *pin_counts
 		if (info->state == HF_BACKEND_GONE && pin_counts[id] == 0) {
 			info->state = HF_BACKEND_FREE;
 		} else if (info->state == HF_BACKEND_DRAINING && !info->may_become_fallback &&
+			   now.ms >= info->held_until.ms &&
 			   has_drain_ended(b, info, pin_counts[id], sweep_start, now)) {
 			info->state = HF_BACKEND_GONE;
 			changed = true;

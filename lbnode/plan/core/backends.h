@@ -61,6 +61,7 @@ struct hf_backend_info {
 	struct hf_ms drain_started, drain_until; /* valid while DRAINING */
 	/* Until then, listed connections prolong one of its drains (homes/core/listed_drains.h). */
 	struct hf_ms listed_until;
+	struct hf_ms held_until; /* it is not GONE before */
 	bool is_down; /* SERVING, but down in all its pools, so that it gets no new flows */
 	struct hf_address address;
 	enum hf_config_encapsulation encapsulation;
@@ -112,6 +113,8 @@ uint16_t hf_backends_add_draining(struct hf_backends *backends, const struct hf_
  */
 int hf_backends_apply(struct hf_backends *backends, const struct hf_plan *plan, struct hf_ms now);
 
+/* Keeps the backend's id and tunnel, even if its drain ends sooner. */
+void hf_backends_hold(struct hf_backends *backends, uint16_t id, struct hf_ms until);
 /* Sets whether flows may have no pin on this node. */
 void hf_backends_set_may_lack_pins(struct hf_backends *backends, bool may_lack_pins);
 /* Sets the flags of the backend's lbhost. */

@@ -85,16 +85,20 @@ static void send_notices(int from)
 
 static void answer_probes(struct hf_health *h, uint32_t lost)
 {
+	static const char *const texts[] = {
+		[REFUSING] = "Connection refused",
+		[SHUTTING_DOWN] = "status 503",
+		[FULL] =
+			"the answer does not contain the expected text: -ERR max number of clients",
+	};
+
 	for (uint32_t t = 0; t < hf_health_target_count(h); t++) {
 		const uint32_t server = server_of(hf_health_target(h, t)->member);
 		const enum server_condition condition = server == lost ? SILENT : servers[server];
 
 		if (condition != SILENT && condition != LOADING)
 			hf_health_on_probe_result(h, t, condition == HEALTHY,
-						  cause_of(condition == REFUSING
-								   ? "Connection refused"
-								   : "status 503"),
-						  now);
+						  cause_of(texts[condition]), now);
 	}
 }
 

@@ -13,6 +13,7 @@ enum server_condition {
 	REFUSING,
 	SHUTTING_DOWN, /* status 503 */
 	SILENT,
+	FULL,	 /* answers as Redis does beyond `maxclients` */
 	LOADING, /* answers "-LOADING", and keeps the connection open */
 };
 extern enum server_condition servers[16];

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* A TCP check that times out after a wrong answer has not met silence. */
+/* What the wrong answers of a TCP check prove. */
 #include "tests/unit/health/cluster.h"
 #include "tests/unit/unit.h"
 
@@ -27,11 +27,25 @@ static void a_wrong_answer_shows_another_role_and_silence_does_not(void **state)
 	assert_false(hf_failure_indicates_other_role(cause, pool));
 }
 
+static void a_full_server_keeps_its_role(void **state)
+{
+	(void)state;
+	servers[2] = LOADING;
+	cluster_start("{name: db, role: primary, check: {type: tcp, send: PING, expect: PONG}, "
+		      "backends: [{name: a, address: 10.0.0.1}, {name: b, address: 10.0.0.2}]}");
+	cluster_run(20000);
+	servers[1] = servers[2] = FULL;
+	cluster_run(30000);
+	assert_int_equal(count_serving_nodes("a"), NODES);
+	assert_int_equal(node_backend(0, "b")->state, HF_USABLE_DOWN);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_teardown(a_wrong_answer_shows_another_role_and_silence_does_not,
 					  cluster_stop),
+		cmocka_unit_test_teardown(a_full_server_keeps_its_role, cluster_stop),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
