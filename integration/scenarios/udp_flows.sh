@@ -17,6 +17,16 @@ set_be1() { # WORD STATE
     wait_for 5 "be1 to be $2" backend_is be1 "$2"
 }
 
+has_none_withdrawn() { ! logs_since "$1" | grep -a withdrawing; } # SIZES
+
+# In a new lab, these edits come right after the nodes' boot.
+sizes=$(log_sizes)
+for weight in 300 100 300 100; do
+    edit_config lb1 "s/\\(name: be2,.*weight: \\)[0-9]*/\\1$weight/"
+    lbctl lb1 apply >/dev/null
+done
+expect "edits withdraw no VIP" has_none_withdrawn "$sizes"
+
 port=$((20000 + RANDOM % 300 * 60)) # a lab remembers the flows of the last run
 for vip in "${VIPS[@]}"; do
     set_be1 drain drained

@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* What clients get when no backend can take them. */
 #include <arpa/inet.h>
+#include <bpf/libbpf.h>
 #include <string.h>
 
+#include "lbnode/resets/core/segment.h"
 #include "lib/packet/base.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
@@ -163,6 +165,54 @@ static void or_nothing_if_that_is_wanted(void **state)
 	expect_dropped(&h, &f, HF_COUNT_DROP_NO_BACKEND);
 }
 
+static int take_report(void *report, void *data, size_t size)
+{
+	if (size == sizeof(struct hf_segment_report))
+		memcpy(report, data, size);
+	return 0;
+}
+
+/* Its family is 0 if the packet causes no report. */
+static struct hf_segment_report report_of(const struct frame *f, uint8_t wanted)
+{
+	struct hf_segment_report report = { .seq = 0 };
+	struct ring_buffer *ring =
+		ring_buffer__new(bpf_map__fd(h.bpf->maps.questions), take_report, &report, NULL);
+
+	h.bpf->bss->wanted_reports[0] = wanted;
+	verdict_run(&h, f);
+	h.bpf->bss->wanted_reports[0] = 0;
+	ring_buffer__consume(ring);
+	ring_buffer__free(ring);
+	return report;
+}
+
+/* lbnode's reset for the client equals the data plane's. */
+static void segments_are_reported_for_resets(void **state)
+{
+	struct hf_segment_report report;
+	uint32_t packet[HF_SEGMENT_WORDS];
+	struct frame f;
+
+	(void)state;
+	harness_apply(&h, YAML(""));
+	a_segment(&f, false, HF_TCP_SYN, 0);
+	assert_int_equal(report_of(&f, HF_REPORT_DENIED).conn.family, 0);
+	assert_int_not_equal(report_of(&f, HF_REPORT_SYNS).backend, HF_NO_BACKEND);
+	drain();
+	for (int is_6 = 0; is_6 < 2; is_6++) {
+		frame_flow(&f, IPPROTO_TCP, is_6 ? CLIENT6 : CLIENT4, 4321, is_6 ? VIP6 : VIP4, 80,
+			   HF_TCP_ACK, 0);
+		assert_int_equal(report_of(&f, HF_REPORT_SYNS).conn.family, 0);
+		report = report_of(&f, HF_REPORT_DENIED);
+		assert_memory_equal(&report.seq, f.bytes + f.l4 + 4, 4);
+		hf_segment_write(packet, &(struct hf_segment){ &report.conn, .seq = report.ack,
+							       .flags = HF_TCP_RST });
+		assert_memory_equal(packet + (is_6 ? 10 : 5), answer_to(&f, is_6, IPPROTO_TCP, 20),
+				    20);
+	}
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -170,6 +220,7 @@ int main(void)
 		cmocka_unit_test(datagrams_are_unreachable),
 		cmocka_unit_test(a_flood_is_not_answered),
 		cmocka_unit_test(or_nothing_if_that_is_wanted),
+		cmocka_unit_test(segments_are_reported_for_resets),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);
