@@ -223,7 +223,8 @@ add_library(lbnode_network_core STATIC
     network/core/path_mtu.c
     network/core/pmtu_search.c
     network/core/probe_frame.c
-    network/core/uplinks.c)
+    network/core/uplinks.c
+    network/core/vip_probe_frame.c)
 target_link_libraries(lbnode_network_core PUBLIC holdfast)
 
 # What the kernel knows of the network.
@@ -251,7 +252,7 @@ target_link_libraries(lbnode_network PUBLIC lbnode_persist lbnode_forwarding)
 
 # Keeps the maps true to plan and network.
 add_library(lbnode_forwarding STATIC
-    forwarding/change_notices.c
+    forwarding/change_hints.c
     forwarding/filters.c
     forwarding/forwarding.c
     forwarding/server_id_maps.c
@@ -270,7 +271,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/queries.c
     forwarding/rerouting.c)
 target_link_libraries(lbnode_forwarding PUBLIC lbnode_dataplane lbnode_homes_core lbnode_network_kernel
-                      lbnode_reach_core holdfast_next_hop)
+                      holdfast_next_hop)
 
 # The connection to syncd.
 add_library(lbnode_sync STATIC
@@ -342,9 +343,7 @@ add_library(lbnode_resets STATIC resets/reset_sender.c)
 target_link_libraries(lbnode_resets PUBLIC lbnode_homes lbnode_resets_core)
 
 # Whether routers deliver packets for VIPs. Without I/O.
-add_library(lbnode_reach_core STATIC
-    reach/core/blackhole_detection.c
-    reach/core/vip_probe_frame.c)
+add_library(lbnode_reach_core STATIC reach/core/blackhole_detection.c)
 target_link_libraries(lbnode_reach_core PUBLIC holdfast)
 
 # Sends the probes that show whether routers deliver packets for VIPs.

@@ -167,7 +167,8 @@ static void on_tick(uv_timer_t *timer)
 		hf_balancer_tick(p->balancer);
 	if (hf_readiness_poll_traffic(&p->readiness))
 		hf_health_setup_on_client_traffic(&p->checks);
-	hf_rx_probes_tick(&p->l2_announcer, hf_changes_is_peer_unreachable(p->changes));
+	p->readiness.is_peer_missing = hf_changes_is_peer_unreachable(p->changes);
+	hf_rx_probes_tick(&p->l2_announcer, p->readiness.is_peer_missing);
 	/* In active/standby pools, a backend that has taken over stays active (no preemption).
 	 * Update that choice only when this node is in sync with the cluster: right after its start
 	 * it may not know yet which backends the other nodes consider healthy. */

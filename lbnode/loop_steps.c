@@ -122,6 +122,11 @@ static void stop_l2_announcer(struct hf_parts *p)
 	hf_l2_announcer_stop(&p->l2_announcer);
 }
 
+static void expect_returns(void *home_updater, uint16_t backend)
+{
+	hf_home_updater_expect_returns(home_updater, backend);
+}
+
 /* Starts reporting to lbbgp, the BGP agent, which VIPs this node can serve. */
 static int start_announcer(struct hf_parts *p)
 {
@@ -132,8 +137,6 @@ static int start_announcer(struct hf_parts *p)
 		.backends = p->backends,
 		.health = p->health,
 		.check_runner = &p->checks.runner,
-		.home_updater = p->home_updater,
-		.changes = p->changes,
 		.shared = p->shared,
 		.path_probes = p->path_probes,
 		.readiness = &p->readiness,
@@ -141,6 +144,8 @@ static int start_announcer(struct hf_parts *p)
 		.l2_announcer = &p->l2_announcer,
 		.interfaces = &p->interfaces,
 		.sync = &p->sync,
+		.expect_returns = expect_returns,
+		.context = p->home_updater,
 	};
 
 	hf_announcer_start(&p->announcer, &deps);

@@ -15,11 +15,10 @@
 #include "lbnode/announce/l2_announcer.h"
 #include "lbnode/announce/lease_client.h"
 #include "lbnode/announce/readiness.h"
-#include "lbnode/config/changes.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/core/contact.h"
 #include "lbnode/health/runner.h"
-#include "lbnode/homes/home_updater.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/network/interfaces.h"
@@ -39,8 +38,8 @@ static bool returns_probes(void *context, const struct hf_pool_member *member, b
 	const uint16_t id = hf_backends_id(deps->backends, member->identity);
 
 	if (id && is_expected)
-		hf_home_updater_expect_returns(deps->home_updater, id);
-	return id && hf_home_updater_agent(deps->home_updater, id)->return_support;
+		deps->expect_returns(deps->context, id);
+	return id && hf_forwarding_gets_returns(deps->forwarding, id);
 }
 
 static void update_contacts(struct hf_announcer *a)
@@ -50,7 +49,8 @@ static void update_contacts(struct hf_announcer *a)
 		.peers = sync->live_peers,
 		.peer_count = sync->live_peer_count,
 		.has_fetched = sync->ready,
-		.is_ready = a->has_sent_ready || a->deps.readiness->deps.dataplane->took_over,
+		.is_ready = a->has_sent_ready || a->deps.readiness->deps.dataplane->took_over ||
+			    !a->deps.lbnode->config->bgp.lease_time_ms,
 		.returns_probes = returns_probes,
 		.context = &a->deps,
 	};
@@ -113,8 +113,7 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 	};
 }
 
-/* Builds the current lease, and updates the L2 announcer from it. Returns false if out of memory.
- */
+/* Builds the lease, and updates the L2 announcer from it. Returns false if out of memory. */
 static bool fill_lease(struct hf_announcer_deps *deps, const char *not_ready_reason,
 		       struct hf_lease *lease)
 {
@@ -138,8 +137,7 @@ static bool fill_lease(struct hf_announcer_deps *deps, const char *not_ready_rea
 		.ready = !not_ready_reason,
 		.draining = deps->readiness->draining,
 		.is_forced = deps->readiness->drain.is_forced,
-		.is_alone = hf_readiness_is_alone(deps->readiness,
-						  hf_changes_is_peer_unreachable(deps->changes)),
+		.is_alone = hf_readiness_is_alone(deps->readiness),
 		.not_ready_reason = not_ready_reason ? not_ready_reason : "",
 		.interfaces = deps->interfaces->names,
 		.interface_count = deps->interfaces->nic_count,

@@ -13,6 +13,7 @@
 #define HF_LBNODE_ANNOUNCE_ANNOUNCER_H
 
 #include <stdbool.h>
+#include <stdint.h>
 
 #include "lib/base/time.h"
 
@@ -24,8 +25,6 @@ struct hf_announcer_deps {
 	const struct hf_backends *backends;
 	struct hf_health *health;
 	struct hf_check_runner *check_runner;
-	struct hf_home_updater *home_updater;
-	const struct hf_changes *changes;
 	const struct hf_shared_state *shared;
 	const struct hf_path_probes *path_probes;
 	struct hf_readiness *readiness;
@@ -34,6 +33,9 @@ struct hf_announcer_deps {
 	struct hf_l2_announcer *l2_announcer;
 	struct hf_interfaces *interfaces;
 	struct hf_sync_client *sync;
+	/* Has the backend probed soon, since its lbhost answers other nodes. */
+	void (*expect_returns)(void *context, uint16_t backend);
+	void *context;
 };
 
 struct hf_announcer {

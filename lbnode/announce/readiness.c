@@ -153,17 +153,17 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *r)
 					  : "syncd has not fetched the other nodes' records yet";
 }
 
-bool hf_readiness_is_alone(struct hf_readiness *r, bool is_peer_missing)
+bool hf_readiness_is_alone(struct hf_readiness *r)
 {
 	const struct hf_sync_status *sync = &r->deps.sync->status;
 	const struct hf_ms now = hf_now();
 	/* Without syncd, only the configuration tells whether there are other nodes. */
 	const bool expects_peers = sync->connected
-					   ? sync->has_seeds || is_peer_missing
+					   ? sync->has_seeds || r->is_peer_missing
 					   : !r->deps.dataplane->took_over &&
 						     r->deps.lbnode->config->cluster.seed_count;
 
-	if (!sync->has_heard_peer && expects_peers && r->has_been_ready)
+	if (!sync->has_met_peer && expects_peers && r->has_been_ready)
 		r->last_alone = now;
 	return r->last_alone.ms &&
 	       now.ms - r->last_alone.ms <

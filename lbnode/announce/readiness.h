@@ -51,6 +51,7 @@ struct hf_readiness {
 	/* The node has missed an `lbctl apply`, and has not caught up yet. */
 	bool is_config_outdated;
 	bool has_been_ready;
+	bool is_peer_missing;	 /* set by the caller: a member of the cluster can't be reached */
 	struct hf_ms last_alone; /* 0: never */
 	bool draining;
 	struct hf_node_drain drain; /* while draining: an operator's, or else the transient one */
@@ -76,7 +77,7 @@ const char *hf_readiness_not_ready_reason(struct hf_readiness *readiness);
 
 /* Returns whether this node should have peers, but has heard none since it started, or only just.
  * It may then lack backends that they use, and so serves only as a last resort. */
-bool hf_readiness_is_alone(struct hf_readiness *readiness, bool is_peer_missing);
+bool hf_readiness_is_alone(struct hf_readiness *readiness);
 
 /* Start and end the transient drain. The author and the reason are logged; either may be "". A
  * repeated drain keeps its first author. */

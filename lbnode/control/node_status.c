@@ -27,6 +27,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/health/core/contact.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/network/kernel_reconcile.h"

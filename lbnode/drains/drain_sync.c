@@ -80,7 +80,7 @@ void hf_drain_sync_share_backends(struct hf_drain_sync *drains)
 		hf_pools_has_peers(pools) && !hf_peers_reach_any(drains->forwarding);
 	uint32_t learned;
 
-	hf_pools_repeat_notices(pools, is_cut_off, access.now);
+	hf_pools_repeat_hints(pools, is_cut_off, access.now);
 	if (hf_pools_publish_new_backends(pools, is_cut_off, &access))
 		hf_planner_reapply(drains->planner, access.now);
 	if (!hf_pools_has_peers(pools) ||

@@ -42,8 +42,8 @@ struct hf_forwarding *hf_forwarding_new(struct hf_dataplane *dataplane, struct h
 		hf_forwarding_delete(f);
 		return NULL;
 	}
-	f->pools->notices.send = hf_peers_send_notice;
-	f->pools->notices.context = f;
+	f->pools->hints.send = hf_peers_send_hint;
+	f->pools->hints.context = f;
 	return f;
 }
 

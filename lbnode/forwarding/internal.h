@@ -69,8 +69,8 @@ int hf_peers_query_routes(struct hf_forwarding *forwarding);
  * writes the table of peers, and runs after the next hops are written. */
 void hf_peers_claim_nexthops(struct hf_forwarding *forwarding);
 int hf_peers_write(struct hf_forwarding *forwarding);
-/* The callback of struct hf_change_notices. */
-void hf_peers_send_notice(void *forwarding, uint32_t peer, uint32_t services);
+/* The callback of struct hf_change_hints. */
+void hf_peers_send_hint(void *forwarding, uint32_t peer, uint32_t services);
 
 /* Writes the states of the backends that have another one in each of their pools. */
 int hf_member_states_write(struct hf_forwarding *forwarding);

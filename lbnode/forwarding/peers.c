@@ -9,7 +9,7 @@
 #include "lbnode/bpf/maps/backend_entry.h"
 #include "lbnode/forwarding/internal.h"
 #include "lbnode/forwarding/pools_internal.h"
-#include "lbnode/reach/core/vip_probe_frame.h"
+#include "lbnode/network/core/vip_probe_frame.h"
 #include "lib/base/log.h"
 
 /* Replaces the table in memory, but preserves its keys. hf_peers_write() writes it to the map. */
@@ -98,7 +98,7 @@ static bool has_next_hop(const struct hf_forwarding *f, uint32_t i)
 	return f->nexthops.entry[f->cluster.peer[i].nexthop].written.ifindex;
 }
 
-void hf_peers_send_notice(void *forwarding, uint32_t peer, uint32_t services)
+void hf_peers_send_hint(void *forwarding, uint32_t peer, uint32_t services)
 {
 	const struct hf_forwarding *f = forwarding;
 	const struct hf_resender *sender = &f->dataplane->resender;
@@ -109,7 +109,7 @@ void hf_peers_send_notice(void *forwarding, uint32_t peer, uint32_t services)
 	if (to->nexthop && hop->ifindex)
 		hf_resender_send(
 			sender, hop, frame,
-			hf_notice_write_frame(frame, hop, to, services, f->pools->homes->flow_key));
+			hf_hint_write_frame(frame, hop, to, services, f->pools->homes->flow_key));
 }
 
 bool hf_peers_reach_any(const struct hf_forwarding *f)

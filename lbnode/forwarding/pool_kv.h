@@ -51,13 +51,13 @@ uint32_t hf_pools_learn_service_drains(struct hf_pools *pools, const struct hf_k
 uint32_t hf_pools_learn_backend_drains(struct hf_pools *pools, struct hf_backends *backends,
 				       const struct hf_kv_access *kv);
 
-/* change_notices.c */
+/* change_hints.c */
 
-/* Sets the nodes that get change notices. */
+/* Sets the nodes that get change hints. */
 void hf_pools_set_nodes(struct hf_pools *pools, const struct hf_cluster_report *report,
 			struct hf_ms now);
 /* Call it on each tick. `is_cut_off`: nothing can reach the other nodes right now. */
-void hf_pools_repeat_notices(struct hf_pools *pools, bool is_cut_off, struct hf_ms now);
+void hf_pools_repeat_hints(struct hf_pools *pools, bool is_cut_off, struct hf_ms now);
 
 /* new_backends.c */
 

@@ -61,9 +61,9 @@ struct installed_pool {
 	uint32_t reported_table_digest, reported_home_digest;
 	/* Since when nodes have had different tables for the pool. */
 	struct hf_disagreement disagreement;
-	/* The services, by hf_notice_index(), that change notices name, and until when at most. */
-	uint32_t notice_bits;
-	struct hf_ms notice_until;
+	/* The services, by hf_hint_index(), that change hints name, and until when at most. */
+	uint32_t hint_bits;
+	struct hf_ms hint_until;
 };
 
 struct hf_notified_peer {
@@ -72,8 +72,8 @@ struct hf_notified_peer {
 	struct hf_ms lags_until;    /* until then it may lack backends of any service */
 };
 
-/* The state of change_notices.c. */
-struct hf_change_notices {
+/* The state of change_hints.c. */
+struct hf_change_hints {
 	/* `peer` is an index into the data plane's table of peers, which may lack that entry. */
 	void (*send)(void *context, uint32_t peer, uint32_t services);
 	void *context;
@@ -124,13 +124,13 @@ struct hf_pools {
 	struct hf_ms digests_published_at;
 	/* These find the pools whose tables, and whose homes, differ between nodes. */
 	struct hf_comparison table_comparison, home_comparison;
-	struct hf_change_notices notices;
+	struct hf_change_hints hints;
 };
 
 void hf_pools_init_pool(struct hf_pools *pools, uint16_t id, const struct hf_config_pool *pool);
 /* Returns the id of the pool with this name hash, or -1. */
 int hf_pools_find_by_hash(const struct hf_pools *pools, uint64_t name_hash);
-/* Sends change notices for the services that get new backends by this plan, whose pools have the
+/* Sends change hints for the services that get new backends by this plan, whose pools have the
  * ids in `ids`. Call it before the plan's tables and `next`, its service table, are installed. */
 void hf_pools_announce_plan(struct hf_pools *pools, const struct hf_plan *plan, const uint16_t *ids,
 			    const struct hf_service_table *next, struct hf_ms now);

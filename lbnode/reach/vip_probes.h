@@ -12,7 +12,7 @@
 
 #include "lbnode/network/kernel/netlink.h"
 #include "lbnode/reach/core/blackhole_detection.h"
-#include "lbnode/reach/core/vip_probe_frame.h"
+#include "lbnode/network/core/vip_probe_frame.h"
 
 struct hf_cluster_report;
 

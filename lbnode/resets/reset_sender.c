@@ -151,7 +151,7 @@ void hf_reset_sender_open(struct hf_reset_sender *s, const struct hf_reset_sende
 
 	*s = (struct hf_reset_sender){
 		.deps = *deps,
-		.resets = { &ops, s, deps->agents },
+		.resets = { .ops = &ops, .context = s, .agents = deps->agents },
 		.fd4 = socket(AF_INET, type, IPPROTO_RAW),
 		.fd6 = socket(AF_INET6, type, IPPROTO_RAW),
 	};

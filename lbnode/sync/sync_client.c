@@ -376,7 +376,7 @@ static void handle_owners(struct hf_sync_client *c, const Holdfast__Owners *owne
 	c->status.is_owner = hf_cluster_owns_any_shard(&update);
 	c->status.has_other_owners = hf_cluster_has_other_owners(&update);
 	c->status.has_seeds = owners->has_seeds;
-	c->status.has_heard_peer |= update.node_count > 1;
+	c->status.has_met_peer |= update.node_count > 1;
 	c->status.gave_up = owners->gave_up;
 	c->status.ready = owners->ready;
 	c->status.common_tables = owners->ready ? owners->tables : 0;

@@ -58,9 +58,9 @@ struct hf_sync_status {
 	 * least once. */
 	uint64_t live_peers[HF_MAX_PEERS];
 	uint32_t live_peer_count;
-	bool has_seeds;	     /* other than this node */
-	bool has_heard_peer; /* since lbnode started */
-	bool has_lost_node;  /* a node is dead, or has left */
+	bool has_seeds;	    /* other than this node */
+	bool has_met_peer;  /* since lbnode started */
+	bool has_lost_node; /* a node is dead, or has left */
 	/* Tables can be compared pool by pool: syncd is connected and ready, and `live_peers` lacks
 	 * no live node. */
 	bool can_compare_pools;

@@ -87,7 +87,7 @@ enum hf_kv_kind {
 	HF_KV_CHECKER_REQUEST = 'q',
 	/* A node does not have a backend: lbnode/health/core/checkers.c. */
 	HF_KV_LACKS_BACKEND = 'l',
-	/* The backends that a node has reached: lbnode/health/core/contact.h. */
+	/* The backends that a node has reached: lbnode/health/core/contact.c. */
 	HF_KV_CONTACTS = 'C',
 	/* The drain of something removed from the configuration: lbnode/plan/core/drain_kv.h. */
 	HF_KV_DRAIN = 'd',

@@ -14,7 +14,7 @@
 #include "lbnode/network/core/probe_frame.h"
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
-#include "lbnode/reach/core/vip_probe_frame.h"
+#include "lbnode/network/core/vip_probe_frame.h"
 #include "tests/packet/host.h"
 #include "tests/packet/samples.h"
 #include "tests/packet/verdict.h"
@@ -471,27 +471,27 @@ static void the_whole_pool_is_tried_before_a_reset(void **state)
 	assert_string_equal(path_of(&ack), "A");
 }
 
-static void no_reset_comes_after_a_change_notice(void **state)
+static void no_reset_comes_after_a_change_hint(void **state)
 {
 	const struct hf_backend peer = { .encapsulation = HF_ENCAP_GUE_OVER_IPV4,
 					 .source = { htonl(0xc6336421) },
 					 .address = { htonl(0xc6336401) } };
 	const struct hf_nexthop hop = { .macs = { 2 } };
 	uint8_t bytes[HF_VIP_PROBE_FRAME_MAX];
-	struct frame notice;
+	struct frame hint;
 
 	(void)state;
 	set_slots(A, 0, A);
 	for (uint64_t key = HARNESS_KEY0 + 1; key >= HARNESS_KEY0; key--) {
 		assert_string_equal(path_of(&ack), "Aa");
-		frame_take(&notice, bytes,
-			   hf_notice_write_frame(bytes, &hop, &peer, UINT32_MAX,
-						 (struct hf_sip_key){ key, HARNESS_KEY1 }));
-		verdict_run(&h, &notice);
+		frame_take(&hint, bytes,
+			   hf_hint_write_frame(bytes, &hop, &peer, UINT32_MAX,
+					       (struct hf_sip_key){ key, HARNESS_KEY1 }));
+		verdict_run(&h, &hint);
 	}
 	assert_string_equal(path_of(&ack), "A");
-	for (int i = 0; i < HF_NOTICE_BITS; i++)
-		h.bpf->bss->notice_until_us[i] -= HF_NOTICE_US;
+	for (int i = 0; i < HF_HINT_BITS; i++)
+		h.bpf->bss->hint_until_us[i] -= HF_HINT_US;
 	assert_string_equal(path_of(&ack), "Aa");
 }
 
@@ -806,7 +806,7 @@ int main(void)
 		BY(the_previous_backend_is_tried_while_its_slot_is_fresh, "ipip"),
 		BY(backends_without_a_list_are_tried_too, "ipip"),
 		BY(the_whole_pool_is_tried_before_a_reset, "ipip"),
-		BY(no_reset_comes_after_a_change_notice, "ipip"),
+		BY(no_reset_comes_after_a_change_hint, "ipip"),
 		BY(a_pool_that_is_too_large_to_scan_waits_with_a_reset, "ipip"),
 		BY(no_reset_comes_while_a_backend_cannot_be_asked, "ipip"),
 		BY(no_reset_comes_before_the_first_answer_of_any_backend, "ipip"),

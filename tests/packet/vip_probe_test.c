@@ -3,7 +3,7 @@
 #include <bpf/libbpf.h>
 #include <string.h>
 
-#include "lbnode/reach/core/vip_probe_frame.h"
+#include "lbnode/network/core/vip_probe_frame.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
 

@@ -106,8 +106,8 @@ __u32 too_big_sender = 0;
 /* When a node last joined, left or became unreachable, by CLOCK_MONOTONIC. Searches are unreliable
  * for a while after that. */
 __u64 nodes_changed_ns = 0;
-/* By hf_notice_index(): until when a change notice is in effect, as hf_coarse_us(). */
-__u64 notice_until_us[HF_NOTICE_BITS] = {};
+/* By hf_hint_index(): until when a change hint is in effect, as hf_coarse_us(). */
+__u64 hint_until_us[HF_HINT_BITS] = {};
 /* Some live node has had no lbnode yet, or syncd has not reported on the nodes. Such a node may
  * have no data plane, and would then never send a packet of an unknown flow back. */
 bool may_peer_lack_lbnode = false;

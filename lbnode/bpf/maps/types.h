@@ -455,13 +455,13 @@ struct hf_service {
 	__u32 vip_bits : 8;    /* prefix length of the service's VIPs */
 };
 
-/* A change notice (forwarding/change_notices.c) names services by this many bits, and is in effect
+/* A change hint (forwarding/change_hints.c) names services by this many bits, and is in effect
  * for this long. */
-#define HF_NOTICE_BITS 32
-#define HF_NOTICE_US   1000000
+#define HF_HINT_BITS 32
+#define HF_HINT_US   1000000
 
-/* Returns the number of the service's bit in a change notice, which is the same on all nodes. */
-HF_INLINE __u32 hf_notice_index(const struct hf_service *service)
+/* Returns the number of the service's bit in a change hint, which is the same on all nodes. */
+HF_INLINE __u32 hf_hint_index(const struct hf_service *service)
 {
 	return (hf_address_hash(service->address) + service->port) * 0x9e3779b1U >> 27;
 }

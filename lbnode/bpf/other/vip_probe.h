@@ -9,16 +9,16 @@
 #include "lbnode/bpf/other/vip_probe_types.h"
 
 /* Not static, so that the verifier checks it only once. */
-__attribute__((noinline)) int hf_apply_change_notice(__u32 bits)
+__attribute__((noinline)) int hf_apply_change_hint(__u32 bits)
 {
-	const __u64 until = hf_coarse_us() + HF_NOTICE_US;
+	const __u64 until = hf_coarse_us() + HF_HINT_US;
 
 	/* Without a branch, for which the verifier would check 2^32 paths. */
-	for (__u32 i = 0; i < HF_NOTICE_BITS; i++) {
+	for (__u32 i = 0; i < HF_HINT_BITS; i++) {
 		__u64 is_named = bits >> i & 1;
 
 		HF_OPAQUE(is_named);
-		notice_until_us[i] += is_named * (until - notice_until_us[i]);
+		hint_until_us[i] += is_named * (until - hint_until_us[i]);
 	}
 	return 0;
 }
@@ -49,8 +49,8 @@ __attribute__((noinline)) int hf_report_vip_probe(hf_context *ctx)
 	/* The flow hash has a secret key, so only nodes can make this tag. */
 	if (probe.tag != (__u32)hf_packet_flow_hash(p))
 		return false;
-	if (probe.kind == HF_VIP_PROBE_NOTICE)
-		hf_apply_change_notice(probe.session);
+	if (probe.kind == HF_VIP_PROBE_HINT)
+		hf_apply_change_hint(probe.session);
 	else /* the ring `claims` carries probes as well as reports from backends */
 		bpf_ringbuf_output(&claims, &probe, sizeof(probe), 0);
 	return true;

@@ -24,8 +24,8 @@ enum hf_vip_probe_kind {
 	HF_VIP_PROBE_CONTROL,
 	/* Requested by an operator with lbctl. */
 	HF_VIP_PROBE_MANUAL,
-	/* A change notice, sent to another node. Only its data plane reads it. */
-	HF_VIP_PROBE_NOTICE,
+	/* A change hint, sent to another node. Only its data plane reads it. */
+	HF_VIP_PROBE_HINT,
 };
 
 /* The payload, in little-endian order. */
@@ -35,8 +35,8 @@ struct hf_vip_probe {
 	/* A random id of the sending lbnode; in a manual probe, lbctl's number for that node. */
 	__u32 sender;
 	/* Depends on `kind`. Routine: a digest of the sender's list of services. Control: the
-	 * address family. Manual: a value that lbctl has chosen. Notice: a bit for each service, by
-	 * hf_notice_index(). */
+	 * address family. Manual: a value that lbctl has chosen. Hint: a bit for each service, by
+	 * hf_hint_index(). */
 	__u32 session;
 	__u16 service; /* index of the probed service in the sender's list of services */
 	__u8 router;   /* index among the sender's routers */

@@ -294,9 +294,9 @@ __attribute__((noinline)) int hf_may_be_beyond_scan(const struct hf_search_facts
 
 	if (!f || !service || !meta || has_failed_over[service->pool & (HF_MAX_POOLS - 1)])
 		return false;
-	index = hf_notice_index(service);
+	index = hf_hint_index(service);
 	HF_OPAQUE(index);
-	if (hf_coarse_us() < notice_until_us[index % HF_NOTICE_BITS])
+	if (hf_coarse_us() < hint_until_us[index % HF_HINT_BITS])
 		return true;
 	likely = f->pin ? &f->pinned : &f->home;
 	return hf_returning_span_of(service).is_too_large &&

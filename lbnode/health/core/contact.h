@@ -10,28 +10,7 @@
 #ifndef HF_LBNODE_HEALTH_CONTACT_H
 #define HF_LBNODE_HEALTH_CONTACT_H
 
-#include "lbnode/discovery/core/members.h"
-#include "lib/base/time.h"
-
-struct hf_health;
-
-/* The body of a node's HF_KV_CONTACTS entry: bitmaps by the hash of a member or pool. In a pool
- * with thousands of backends, a node therefore has to reach only a sample. */
-struct hf_contacts {
-	uint8_t answered[224], returning[224];
-	uint8_t lacking[64];
-};
-
-/* This node's contact with one pool. */
-struct hf_pool_contact {
-	bool is_earned; /* for as long as lbnode runs */
-	/* A backend that only other nodes reach; NULL: this node does not lack contact. */
-	const struct hf_pool_member *unreached;
-	bool is_check_unanswered; /* by that backend; otherwise its lbhost returns nothing */
-	bool yields_vips;	  /* a node that already serves does so only after a while */
-	bool is_known, is_serving;
-	struct hf_ms lacking_since;
-};
+#include "lbnode/health/core/health.h"
 
 struct hf_contact_inputs {
 	const uint64_t *peers; /* the other nodes that live, drained ones too */

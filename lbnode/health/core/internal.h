@@ -60,6 +60,13 @@ struct departure {
 	struct hf_stamp at;
 };
 
+/* The body of a node's HF_KV_CONTACTS entry: bitmaps by the hash of a member or pool. In a pool
+ * with thousands of backends, a node therefore has to reach only a sample. */
+struct hf_contacts {
+	uint8_t answered[224], returning[224];
+	uint8_t lacking[64];
+};
+
 struct hf_health {
 	struct hf_health_callbacks callbacks;
 	void *context;

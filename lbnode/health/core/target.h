@@ -6,7 +6,6 @@
 #define HF_LBNODE_HEALTH_TARGET_H
 
 #include "lbnode/health/core/backend_state.h"
-#include "lbnode/health/core/contact.h"
 #include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/rise_fall.h"
 #include "lbnode/health/core/udp_ports.h"
@@ -23,6 +22,17 @@ struct hf_failover_delay {
 	/* The silence is not an outage of the whole pool, such as a failed switch
 	 * (pool_silence.c). */
 	bool is_pool_outage_ruled_out;
+};
+
+/* This node's contact with one pool (contact.h). */
+struct hf_pool_contact {
+	bool is_earned; /* for as long as lbnode runs */
+	/* A backend that only other nodes reach; NULL: this node does not lack contact. */
+	const struct hf_pool_member *unreached;
+	bool is_check_unanswered; /* by that backend; otherwise its lbhost returns nothing */
+	bool yields_vips;	  /* a node that already serves does so only after a while */
+	bool is_known, is_serving;
+	struct hf_ms lacking_since;
 };
 
 /* State that the targets of one pool share. */

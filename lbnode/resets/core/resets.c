@@ -238,8 +238,8 @@ static void tickle(const struct hf_resets *r, const struct hf_conn_tuple *conn, 
 }
 
 /* Nodes share the listed connections, differently in each round. */
-static bool is_own_turn(const struct hf_reset_job *job, const struct doomed_conn *doomed,
-			struct hf_node_rank rank)
+static bool is_own_share(const struct hf_reset_job *job, const struct doomed_conn *doomed,
+			 struct hf_node_rank rank)
 {
 	return !doomed->is_listed ||
 	       (rank.nodes &&
@@ -253,7 +253,7 @@ static uint32_t run_round(const struct hf_resets *r, struct hf_reset_job *job,
 	for (; budget && job->cursor < job->count; job->cursor++) {
 		const struct doomed_conn *doomed = &job->conns[job->cursor];
 
-		if (!is_own_turn(job, doomed, rank))
+		if (!is_own_share(job, doomed, rank))
 			continue;
 		budget--;
 		tickle(r, &doomed->conn, HF_NO_BACKEND);
@@ -268,7 +268,7 @@ static uint32_t run_round(const struct hf_resets *r, struct hf_reset_job *job,
 }
 
 /* A list that still has connections shows that the server lives, and has kept their ends. */
-static void follow_lists(const struct hf_resets *r, struct hf_reset_job *job, struct hf_ms now)
+static void restart_if_listed(const struct hf_resets *r, struct hf_reset_job *job, struct hf_ms now)
 {
 	const bool is_idle = job->round == ROUNDS && now.ms >= job->due.ms + REPEAT_MS;
 
@@ -293,7 +293,7 @@ void hf_resets_tick(struct hf_resets *r, struct hf_node_rank rank, struct hf_ms 
 	uint32_t budget = CONNS_PER_TICK;
 
 	for (struct hf_reset_job *job = r->jobs; job < r->jobs + r->job_count; job++) {
-		follow_lists(r, job, now);
+		restart_if_listed(r, job, now);
 		if (job->round < ROUNDS && now.ms >= job->due.ms)
 			budget = run_round(r, job, rank, budget, now);
 	}

@@ -2,7 +2,7 @@
 /* Carries a client's packet from host to host, until a backend keeps it. */
 #include <string.h>
 
-#include "lbnode/reach/core/vip_probe_frame.h"
+#include "lbnode/network/core/vip_probe_frame.h"
 #include "lib/base/mix.h"
 #include "tests/frame.h"
 #include "tests/sim/flows/world.h"
@@ -113,7 +113,7 @@ static uint16_t pass_node(struct node *n, struct xdp_frame *frame)
 	return run_xdp(&n->maps, frame, NOW);
 }
 
-void carry_change_notice(void *sender, uint32_t peer, uint32_t services)
+void carry_change_hint(void *sender, uint32_t peer, uint32_t services)
 {
 	const struct node *from = sender;
 	const struct hf_backend *entry = &from->maps.cluster.peer[peer];
@@ -122,10 +122,10 @@ void carry_change_notice(void *sender, uint32_t peer, uint32_t services)
 
 	if (!entry->encapsulation || is_cut_off(from) || is_cut_off(to))
 		return;
-	frame.data_end = frame.data + hf_notice_write_frame(frame.data,
-							    &(struct hf_nexthop){ .macs = { 2 } },
-							    entry, services, from->homes->flow_key);
-	must(!pass_node(to, &frame), "a change notice is not forwarded");
+	frame.data_end =
+		frame.data + hf_hint_write_frame(frame.data, &(struct hf_nexthop){ .macs = { 2 } },
+						 entry, services, from->homes->flow_key);
+	must(!pass_node(to, &frame), "a change hint is not forwarded");
 }
 
 uint16_t carry_packet(struct node *n, const struct packet *packet)

@@ -223,7 +223,7 @@ static void spread_backends(struct node *n)
 	const struct hf_kv_access access = access_board(n);
 	struct hf_flows *flows = n->flows;
 
-	hf_pools_repeat_notices(n->pools, is_cut_off(n), NOW);
+	hf_pools_repeat_hints(n->pools, is_cut_off(n), NOW);
 	if (hf_pools_publish_new_backends(n->pools, is_cut_off(n), &access))
 		apply_config(n);
 	if (w.turn % 4)
@@ -284,7 +284,7 @@ void start_agent(struct node *n)
 	n->backend_end = 1;
 	n->maps.rings = &n->dataplane.rings;
 	forget_comparisons(n->pools);
-	n->pools->notices = (struct hf_change_notices){ .send = carry_change_notice, .context = n };
+	n->pools->hints = (struct hf_change_hints){ .send = carry_change_hint, .context = n };
 	load_config(n);
 	hf_flows_init(flows, &needs, n->node_config);
 	if (w.has_long_cycles)

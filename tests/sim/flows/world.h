@@ -235,7 +235,7 @@ bool is_cut_off(const struct node *n); /* from the other nodes */
 bool has_route(const struct node *n, uint32_t host);
 bool reaches_backend(const struct node *n, uint16_t b);
 uint32_t find_lost_routes(void); /* of all nodes */
-void carry_change_notice(void *sender, uint32_t peer, uint32_t services);
+void carry_change_hint(void *sender, uint32_t peer, uint32_t services);
 /* Returns the backend whose kernel gets the packet; 0: it is dropped. */
 uint16_t carry_packet(struct node *n, const struct packet *packet);
 

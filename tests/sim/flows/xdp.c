@@ -58,7 +58,7 @@ _Static_assert(sizeof(current->noted) == sizeof(flow_history) &&
 #define pin_ranges	    (current->ranges)
 #define returning_backends  (current->askable_backends)
 #define flow_history	    current->noted
-#define notice_until_us	    current->notices
+#define hint_until_us	    current->hints
 #include "lbnode/bpf/lb.bpf.c" // NOLINT(bugprone-suspicious-include)
 
 static struct hf_nexthop *find_next_hop(uint16_t host)

@@ -39,7 +39,7 @@ struct xdp_maps {
 	struct hf_pin_ranges ranges;
 	uint16_t noted[1 << 18];
 	uint64_t asked[1 << 14];
-	__u64 notices[HF_NOTICE_BITS];
+	__u64 hints[HF_HINT_BITS];
 };
 
 struct xdp_frame {

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lbnode/discovery/core/removed.h"
+#include "lbnode/health/core/contact.h"
 #include "lib/base/format.h"
 #include "tests/health_node.h"
 #include "tests/unit/config_file.h"

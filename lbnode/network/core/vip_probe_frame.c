@@ -2,7 +2,7 @@
 /* Builds the Ethernet frame of a VIP probe: a TCP reset or a UDP datagram, addressed to a VIP, that
  * tests whether a router delivers the VIP's packets. Nodes recognise it by a keyed tag in its
  * payload. */
-#include "lbnode/reach/core/vip_probe_frame.h"
+#include "lbnode/network/core/vip_probe_frame.h"
 
 #include <string.h>
 
@@ -86,18 +86,17 @@ size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 	return l2_length + header_length + length;
 }
 
-size_t hf_notice_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf_nexthop *hop,
-			     const struct hf_backend *peer, uint32_t services,
-			     struct hf_sip_key key)
+size_t hf_hint_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf_nexthop *hop,
+			   const struct hf_backend *peer, uint32_t services, struct hf_sip_key key)
 {
-	struct hf_vip_probe_packet notice = {
+	struct hf_vip_probe_packet hint = {
 		.source = hf_backend_entry_address(peer),
 		.destination = { hf_backend_entry_address(peer), HF_GUE_PORT, IPPROTO_UDP },
 		.payload = { .session = services,
 			     .router = HF_ROUTERS_MAX,
-			     .kind = HF_VIP_PROBE_NOTICE },
+			     .kind = HF_VIP_PROBE_HINT },
 	};
 
-	memcpy(notice.source.word, peer->source, sizeof(notice.source.word));
-	return hf_vip_probe_write_frame(frame, hop, &notice, key);
+	memcpy(hint.source.word, peer->source, sizeof(hint.source.word));
+	return hf_vip_probe_write_frame(frame, hop, &hint, key);
 }

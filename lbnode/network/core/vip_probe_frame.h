@@ -36,10 +36,9 @@ struct hf_vip_probe_packet {
 size_t hf_vip_probe_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX],
 				const struct hf_nexthop *router,
 				const struct hf_vip_probe_packet *packet, struct hf_sip_key key);
-/* Writes a change notice (forwarding/change_notices.c) for another node, and returns its length. It
+/* Writes a change hint (forwarding/change_hints.c) for another node, and returns its length. It
  * goes to the port of the tunnels between nodes, which firewalls let pass. */
-size_t hf_notice_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf_nexthop *hop,
-			     const struct hf_backend *peer, uint32_t services,
-			     struct hf_sip_key key);
+size_t hf_hint_write_frame(uint8_t frame[HF_VIP_PROBE_FRAME_MAX], const struct hf_nexthop *hop,
+			   const struct hf_backend *peer, uint32_t services, struct hf_sip_key key);
 
 #endif

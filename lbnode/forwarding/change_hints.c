@@ -2,10 +2,10 @@
 /*
  * Tells other nodes that a service is getting a backend that they may lack. Gossip brings them the
  * backend itself (new_backends.c), but a connection can reach them sooner, and they would have it
- * reset. So a **change notice** goes straight to their data planes, before this node uses the
- * backend. For HF_NOTICE_US after one, a node drops the service's packets that no backend knows.
+ * reset. So a **change hint** goes straight to their data planes, before this node uses the
+ * backend. For HF_HINT_US after one, a node drops the service's packets that no backend knows.
  *
- * A node that gossip has lost may still get packets. It gets notices until it has caught up.
+ * A node that gossip has lost may still get packets. It gets hints until it has caught up.
  */
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/forwarding/pool_kv.h"
@@ -17,9 +17,9 @@
 /* A node may have been out of touch for this long when gossip reports it missing. */
 #define DETECTION_MS 10000
 
-static void send_notices(struct hf_pools *p, uint32_t services, struct hf_ms now)
+static void send_hints(struct hf_pools *p, uint32_t services, struct hf_ms now)
 {
-	struct hf_change_notices *n = &p->notices;
+	struct hf_change_hints *n = &p->hints;
 
 	n->sent_at = now;
 	for (uint32_t i = 0; i < n->peer_count; i++) {
@@ -66,7 +66,7 @@ void hf_pools_announce_plan(struct hf_pools *p, const struct hf_plan *plan, cons
 	bool gains[HF_MAX_POOLS] = { false };
 	uint32_t services = 0;
 
-	if (!p->memberships.all || !p->notices.peer_count)
+	if (!p->memberships.all || !p->hints.peer_count)
 		return;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
 		gains[ids[i]] = gains_backend(p, ids[i], &plan->pools[i]);
@@ -75,13 +75,13 @@ void hf_pools_announce_plan(struct hf_pools *p, const struct hf_plan *plan, cons
 
 		if (!hf_is_stateful_tcp(s) || !(gains[s->pool] || gets_other_pool(p, s)))
 			continue;
-		pool->notice_bits |= 1U << hf_notice_index(s);
-		pool->notice_until.ms = now.ms + LEARNING_MS;
-		services |= pool->notice_bits;
-		p->notices.changed_at = now;
+		pool->hint_bits |= 1U << hf_hint_index(s);
+		pool->hint_until.ms = now.ms + LEARNING_MS;
+		services |= pool->hint_bits;
+		p->hints.changed_at = now;
 	}
 	if (services)
-		send_notices(p, services, now);
+		send_hints(p, services, now);
 }
 
 /* Returns the services whose changes the other nodes may still lack. */
@@ -93,17 +93,17 @@ static uint32_t collect_pending(struct hf_pools *p, bool is_cut_off, struct hf_m
 		struct installed_pool *pool = &p->pool[id];
 
 		if (is_cut_off)
-			pool->notice_until.ms = now.ms + LEARNING_MS;
-		else if (now.ms >= pool->notice_until.ms || !hf_pools_differ(p, id))
-			pool->notice_bits = 0;
-		services |= pool->notice_bits;
+			pool->hint_until.ms = now.ms + LEARNING_MS;
+		else if (now.ms >= pool->hint_until.ms || !hf_pools_differ(p, id))
+			pool->hint_bits = 0;
+		services |= pool->hint_bits;
 	}
 	return services;
 }
 
-void hf_pools_repeat_notices(struct hf_pools *p, bool is_cut_off, struct hf_ms now)
+void hf_pools_repeat_hints(struct hf_pools *p, bool is_cut_off, struct hf_ms now)
 {
-	struct hf_change_notices *n = &p->notices;
+	struct hf_change_hints *n = &p->hints;
 
 	if (now.ms - n->sent_at.ms < REPEAT_MS)
 		return;
@@ -111,13 +111,13 @@ void hf_pools_repeat_notices(struct hf_pools *p, bool is_cut_off, struct hf_ms n
 		if (peer->missing_since.ms &&
 		    peer->missing_since.ms - DETECTION_MS < n->changed_at.ms)
 			peer->lags_until.ms = now.ms + LEARNING_MS;
-	send_notices(p, collect_pending(p, is_cut_off, now), now);
-	/* While no notice gets through, the next is due as soon as one does. */
+	send_hints(p, collect_pending(p, is_cut_off, now), now);
+	/* While no hint gets through, the next is due as soon as one does. */
 	if (is_cut_off)
 		n->sent_at.ms = 0;
 }
 
-static struct hf_notified_peer find_peer(const struct hf_change_notices *n, uint64_t id)
+static struct hf_notified_peer find_peer(const struct hf_change_hints *n, uint64_t id)
 {
 	for (uint32_t i = 0; i < n->peer_count; i++)
 		if (n->peer[i].id == id)
@@ -128,15 +128,15 @@ static struct hf_notified_peer find_peer(const struct hf_change_notices *n, uint
 void hf_pools_set_nodes(struct hf_pools *p, const struct hf_cluster_report *report,
 			struct hf_ms now)
 {
-	const struct hf_change_notices old = p->notices;
+	const struct hf_change_hints old = p->hints;
 
 	/* What has changed before this lbnode started is not known. */
 	if (!old.peer_count)
-		p->notices.changed_at = now;
-	p->notices.peer_count = report->node_count;
+		p->hints.changed_at = now;
+	p->hints.peer_count = report->node_count;
 	for (uint32_t i = 0; i < report->node_count; i++) {
 		const struct hf_reported_node *node = &report->node[i];
-		struct hf_notified_peer *peer = &p->notices.peer[i];
+		struct hf_notified_peer *peer = &p->hints.peer[i];
 
 		*peer = find_peer(&old, node->id);
 		if (node->ready && !node->gone)
