@@ -311,7 +311,7 @@ static void init_pool(const struct hf_health *h, const struct hf_all_members *me
 
 	pool->members = &members->pools[p];
 	pool->hash = hf_health_key(pool->members->config->name, 0);
-	if (h->is_configured && h->members->config == members->config)
+	if (h->is_configured && h->members && h->members->config == members->config)
 		old = &h->pools[p];
 	else if (h->is_configured && edit && edit->old_pool[p])
 		old = &h->pools[edit->old_pool[p] - edit->old->pools];
