@@ -269,6 +269,12 @@ event_packets_lost() {
     restore_pools
 }
 event_router_flaps() {
+    # Until the edge has heard of it, a spine without sessions sends VIPs' packets back there. The ICMP error from that loop
+    # would end a client's handshake that no node has seen.
+    add_rules spine1 no_loop "chain forward {
+        type filter hook forward priority 0
+        iifname edge oifname edge drop
+    }"
     pick_backend
     reset_sessions
     remove_backend "$PICKED"
@@ -277,6 +283,7 @@ event_router_flaps() {
     a_round
     reset_sessions
     await_routing
+    remove_rules spine1 no_loop
     rehash_and_restore
 }
 event_router_restarts() {
