@@ -23,7 +23,7 @@ has_none_withdrawn() { ! logs_since "$1" | grep -a withdrawing; } # SIZES
 sizes=$(log_sizes)
 for weight in 300 100 300 100; do
     edit_config lb1 "s/\\(name: be2,.*weight: \\)[0-9]*/\\1$weight/"
-    lbctl lb1 apply >/dev/null
+    lbctl lb1 apply "$RUN/lb1/holdfast.yaml" >/dev/null
 done
 expect "edits withdraw no VIP" has_none_withdrawn "$sizes"
 
