@@ -135,9 +135,11 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 	switch (hf_decide(cached, f, tcp_flags, family)) {
 	case HF_USE_PIN:
 		/* Most packets leave their pin as it is. */
-		if (HF_LIKELY(!tcp_flags && hf_pin_after_packet(cached->pin, 0) == cached->pin &&
-			      hf_pin_state(cached->pin) != HF_PIN_UDP_NEW))
+		if (HF_LIKELY(!tcp_flags && hf_pin_after_packet(cached->pin, 0) == cached->pin)) {
+			if (HF_UNLIKELY(hf_pin_state(cached->pin) == HF_PIN_UDP_NEW))
+				hf_share_young_flow(cached->flow_hash);
 			return hf_continue();
+		}
 		if (tcp_flags & HF_TCP_SYN)
 			return hf_to_general_path();
 		/* The pin may be about to change, so don't cache this decision: epoch 0 is never
