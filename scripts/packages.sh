@@ -7,7 +7,7 @@ declare -A packages=(
              libmicrohttpd-dev libjansson-dev libck-dev libcmocka-dev"
     [demo]="bird2 iproute2 netbase ethtool procps util-linux diffutils curl openssl gojq python3"
     [name-server]="dnsmasq-base" # for the cluster that the demo leaves
-    [servers]="conntrack nginx redis-server strace systemd" # for integration/chaos and some scenarios
+    [servers]="conntrack nginx redis-server rsyslog strace systemd" # for integration/chaos and some scenarios
     [release]="libhttp-parser-dev" # 0.5.0 needs it
     [bench]="haproxy iperf3 wrk"
     [ccache]="ccache"
