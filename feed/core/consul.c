@@ -4,6 +4,7 @@
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lib/cluster/maglev.h"
 
@@ -84,23 +85,33 @@ static struct health read_checks(const json_t *checks)
 	return health;
 }
 
-/* Converts Consul's weight, whose default is 1, to Holdfast's, whose default is 100. Returns 0 if
- * the instance must get no new clients. */
+/* Returns 0 if the instance must get no new clients. */
 static uint32_t read_weight(const json_t *service, bool warns)
 {
 	const json_t *weights = json_object_get(service, "Weights");
 	const json_t *weight = json_object_get(weights, warns ? "Warning" : "Passing");
 	json_int_t value = json_is_integer(weight) ? json_integer_value(weight) : 1;
 
-	if (value <= 0)
-		return 0;
-	if (value > HF_MAGLEV_WEIGHT_MAX / HF_CONFIG_WEIGHT_DEFAULT)
-		return HF_MAGLEV_WEIGHT_MAX;
-	return (uint32_t)value * HF_CONFIG_WEIGHT_DEFAULT;
+	return MIN(MAX(value, 0), HF_MAGLEV_WEIGHT_MAX);
+}
+
+/* Returns the factor from Consul's weights, whose default is 1, to Holdfast's, whose default is
+ * 100. It is less if the greatest weight would not fit, so that the ratios stay. */
+static uint32_t find_weight_factor(const json_t *entries)
+{
+	uint32_t greatest = 0;
+	const json_t *entry;
+	size_t i;
+
+	json_array_foreach (entries, i, entry)
+		for (int warns = 0; warns < 2; warns++)
+			greatest = MAX(greatest,
+				       read_weight(json_object_get(entry, "Service"), warns));
+	return MIN(HF_CONFIG_WEIGHT_DEFAULT, HF_MAGLEV_WEIGHT_MAX / (greatest ?: 1));
 }
 
 /* Members are named NODE.ID: an ID is unique on its node only, and is often the service's name. */
-static int add_entry(struct hf_feed_list *list, const json_t *entry)
+static int add_entry(struct hf_feed_list *list, const json_t *entry, uint32_t weight_factor)
 {
 	const json_t *node = json_object_get(entry, "Node");
 	const json_t *service = json_object_get(entry, "Service");
@@ -108,7 +119,7 @@ static int add_entry(struct hf_feed_list *list, const json_t *entry)
 	const char *id = json_string_value(json_object_get(service, "ID"));
 	const char *host = json_string_value(json_object_get(node, "Node"));
 	struct health health = read_checks(json_object_get(entry, "Checks"));
-	uint32_t weight = read_weight(service, health.warns);
+	uint32_t weight = read_weight(service, health.warns) * weight_factor;
 	char name[HF_CONFIG_NAME_MAX + 2];
 
 	if (!address || !*address)
@@ -126,13 +137,14 @@ static bool parse_health(struct consul *c)
 {
 	json_t *entries = hf_feed_parse(c->source.body, c->source.length);
 	struct hf_feed_list list = { .member = NULL };
+	const uint32_t weight_factor = find_weight_factor(entries);
 	bool good = json_is_array(entries);
 	const json_t *entry;
 	size_t i;
 
 	json_array_foreach (entries, i, entry)
 		if (good)
-			good = add_entry(&list, entry) == 0;
+			good = add_entry(&list, entry, weight_factor) == 0;
 	if (good)
 		hf_feed_set_members(&c->source, &list);
 	else

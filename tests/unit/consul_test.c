@@ -91,6 +91,17 @@ static void checks_and_weights_have_their_meaning(void **state)
 							    "n6.web 10.9.9.9 100\n");
 }
 
+static void great_weights_keep_their_ratio(void **state)
+{
+#define PASSING(weight) ", \"Weights\": {\"Passing\": " #weight "}"
+#define LIGHT		ENTRY("n1", "10.0.0.1", PASSING(1000), "")
+#define HEAVY		ENTRY("n2", "10.0.0.2", PASSING(3000), "")
+	(void)state;
+	answer(200, "7", "[" LIGHT ", " HEAVY "]");
+	assert_string_equal(strchr(source->text, '\n') + 1,
+			    "n1.web 10.0.0.1 21000\nn2.web 10.0.0.2 63000\n");
+}
+
 static void members_that_have_names_are_left_out(void **state)
 {
 	(void)state;
@@ -242,6 +253,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(checks_and_weights_have_their_meaning, begin, end),
+		cmocka_unit_test_setup_teardown(great_weights_keep_their_ratio, begin, end),
 		cmocka_unit_test_setup_teardown(members_that_have_names_are_left_out, begin, end),
 		cmocka_unit_test_setup_teardown(an_index_is_followed, begin, end),
 		cmocka_unit_test_setup_teardown(a_query_ends_within_half_a_minute, begin, end),
