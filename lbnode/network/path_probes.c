@@ -27,15 +27,17 @@
 #include "lib/net/sockaddr.h"
 
 #define TICK_MS		100
-#define TICKS_PER_ROUND 10 /* each backend is visited once a second */
+#define TICKS_PER_ROUND 10 /* at least; a round visits each backend once */
+#define ROUND_MS	(TICK_MS * TICKS_PER_ROUND)
+#define PINGS_PER_TICK	64 /* so that neither they nor their replies overflow a queue */
 /* The time between two searches of a path is at least MIN_INTERVAL_MS. With many backends it is
  * longer, so that at most SEARCHES_PER_S searches start each second. */
-#define MIN_INTERVAL_MS 8000
-#define SEARCHES_PER_S	500
-#define REPLY_VALID_MS	(MIN_INTERVAL_MS + 5000)
-#define PACKET_MAX	9216
-#define IPV4_HEADER	20
-#define IPV6_HEADER	40
+#define MIN_INTERVAL_MS	  8000
+#define SEARCHES_PER_S	  500
+#define ROUNDS_PER_SEARCH 5 /* of a backend that answers no ping */
+#define PACKET_MAX	  9216
+#define IPV4_HEADER	  20
+#define IPV6_HEADER	  40
 /* Rate limit for ICMP errors about tunnel packets, since each costs a scan of all backends. The
  * rest are dropped. */
 #define ERROR_WINDOW_MS	  50
@@ -51,7 +53,12 @@ struct hf_path_probes {
 	uv_timer_t timer;
 	/* Random key for the secrets in the pings. */
 	uint8_t key[HF_PATH_ECHO_KEY_SIZE];
+	uint32_t next_id; /* of the backend that is visited next */
 	uint32_t tick_in_round;
+	uint32_t round_ms; /* how long the last round took */
+	/* When this node last dropped a ping or a reply itself, and its sockets' count of drops. */
+	struct hf_ms last_own_loss;
+	uint32_t socket_drops;
 	uint32_t visited_count; /* backends visited in this round */
 	/* The current time between two searches of a path. */
 	uint32_t interval_ms;
@@ -76,6 +83,7 @@ struct hf_path_probes *hf_path_probes_new(void)
 	hf_icmp_listener_open(&probes->ping_listener, true);
 	randombytes_buf(probes->key, sizeof(probes->key));
 	probes->interval_ms = MIN_INTERVAL_MS;
+	probes->round_ms = ROUND_MS;
 	return probes;
 }
 
@@ -89,7 +97,7 @@ void hf_path_probes_delete(struct hf_path_probes *probes)
 }
 
 /* Sends a ping to the backend with this id. `size` includes the IP header. */
-static void send_ping(const struct hf_path_probes *probes, uint16_t id, const struct hf_address *to,
+static void send_ping(struct hf_path_probes *probes, uint16_t id, const struct hf_address *to,
 		      uint16_t size)
 {
 	static uint8_t packet[PACKET_MAX];
@@ -97,20 +105,21 @@ static void send_ping(const struct hf_path_probes *probes, uint16_t id, const st
 	const socklen_t length = hf_sockaddr_set(&address, to, 0);
 
 	hf_path_echo_write(to->family, probes->key, id, size, packet);
-	/* A ping that can't be sent counts as lost. */
-	sendto(probes->ping_listener.sockets[to->family == 6].fd, packet,
-	       size - (to->family == 4 ? IPV4_HEADER : IPV6_HEADER), 0, (struct sockaddr *)&address,
-	       length);
+	if (sendto(probes->ping_listener.sockets[to->family == 6].fd, packet,
+		   size - (to->family == 4 ? IPV4_HEADER : IPV6_HEADER), 0,
+		   (struct sockaddr *)&address, length) < 0 &&
+	    (errno == EAGAIN || errno == ENOBUFS || errno == ENOMEM))
+		hf_pmtu_search_discount_ping(&probes->search[id], hf_now());
 }
 
-/* Advances the backend's search, and sends the ping that is due, if any. */
-static void probe_backend(struct hf_path_probes *probes, uint16_t id, struct hf_ms now)
+/* Advances the backend's search, and sends the ping that is due. Returns whether there was one. */
+static bool probe_backend(struct hf_path_probes *probes, uint16_t id, struct hf_ms now)
 {
 	const struct hf_backend_info *backend_info = hf_backends_get(probes->deps.backends, id);
 	uint16_t size;
 
 	if (!hf_backend_exists(backend_info))
-		return;
+		return false;
 	/* hf_forwarding_mtu() includes a measured limit, so read it only while there is none. */
 	if (!hf_forwarding_path_mtu(probes->deps.forwarding, id))
 		probes->full_mtu[id] =
@@ -120,26 +129,38 @@ static void probe_backend(struct hf_path_probes *probes, uint16_t id, struct hf_
 	/* Ping a backend that is down continuously, which shows whether its machine is alive. */
 	if (backend_info->is_down)
 		hf_pmtu_search_start_if_idle(&probes->search[id], HF_PMTU_FAST_INTERVAL_MS, now);
+	hf_pmtu_search_discount_ping(&probes->search[id], probes->last_own_loss);
 	size = hf_pmtu_search_tick(&probes->search[id], probes->full_mtu[id], now);
 	if (size)
 		send_ping(probes, id, &backend_info->address, size);
+	return size;
 }
 
-/* Visits every TICKS_PER_ROUND-th backend. After a full round, adapts the interval to the number of
- * backends. */
+static void finish_round(struct hf_path_probes *probes)
+{
+	probes->interval_ms = MAX(probes->visited_count * 1000 / SEARCHES_PER_S, MIN_INTERVAL_MS);
+	probes->round_ms = probes->tick_in_round * TICK_MS;
+	probes->visited_count = probes->tick_in_round = probes->next_id = 0;
+}
+
+/* Visits the next part of the backends. */
 static void on_tick(uv_timer_t *timer)
 {
 	struct hf_path_probes *probes = timer->data;
 	const struct hf_ms now = hf_now();
-	uint32_t end = probes->deps.backends->id_end;
+	const uint32_t all = probes->deps.backends->id_end;
+	const uint32_t tick = ++probes->tick_in_round;
+	const uint32_t end = MIN(all * tick / TICKS_PER_ROUND, all);
+	const uint32_t drops = hf_icmp_listener_count_drops(&probes->ping_listener);
 
-	for (uint32_t id = 1 + probes->tick_in_round; id < end; id += TICKS_PER_ROUND)
-		probe_backend(probes, id, now);
-	probes->tick_in_round = (probes->tick_in_round + 1) % TICKS_PER_ROUND;
-	if (probes->tick_in_round)
-		return;
-	probes->interval_ms = MAX(probes->visited_count * 1000 / SEARCHES_PER_S, MIN_INTERVAL_MS);
-	probes->visited_count = 0;
+	if (drops != probes->socket_drops)
+		probes->last_own_loss = now;
+	probes->socket_drops = drops;
+	for (uint32_t pings = 0; probes->next_id < end && pings < PINGS_PER_TICK; probes->next_id++)
+		pings += probes->next_id != HF_NO_BACKEND &&
+			 probe_backend(probes, probes->next_id, now);
+	if (probes->next_id >= all && probes->tick_in_round >= TICKS_PER_ROUND)
+		finish_round(probes);
 }
 
 static void handle_ping_reply(struct hf_path_probes *probes, const struct hf_path_echo *echo)
@@ -234,5 +255,6 @@ bool hf_path_probes_has_replied(const struct hf_path_probes *probes, uint16_t ba
 {
 	int64_t last_reply = probes->last_reply[backend].ms;
 
-	return last_reply && hf_now().ms - last_reply < REPLY_VALID_MS;
+	return last_reply && hf_now().ms - last_reply <
+				     probes->interval_ms + ROUNDS_PER_SEARCH * probes->round_ms;
 }

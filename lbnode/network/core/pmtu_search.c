@@ -45,6 +45,7 @@ static void try_size(struct hf_pmtu_search *search, int phase, uint16_t size)
 	search->phase = phase;
 	search->size = size;
 	search->pings_sent = 0;
+	search->sent_at.ms = 0;
 }
 
 /*
@@ -79,6 +80,7 @@ uint16_t hf_pmtu_search_tick(struct hf_pmtu_search *search, uint16_t mtu, struct
 		return 0;
 	}
 	search->pings_sent++;
+	search->sent_at = now;
 	search->due_at.ms = now.ms + REPLY_TIMEOUT_MS;
 	return search->size;
 }
@@ -125,6 +127,14 @@ bool hf_pmtu_search_on_too_big(struct hf_pmtu_search *search, uint16_t size, uin
 	try_size(search, HF_PMTU_REPORTED, mtu);
 	search->due_at = now;
 	return true;
+}
+
+void hf_pmtu_search_discount_ping(struct hf_pmtu_search *search, struct hf_ms own_loss_at)
+{
+	if (!search->sent_at.ms || own_loss_at.ms < search->sent_at.ms)
+		return;
+	search->pings_sent--;
+	search->sent_at.ms = 0;
 }
 
 /* Makes a search due now if the last one ended at least `idle_ms` ago. That end was

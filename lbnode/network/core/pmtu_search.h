@@ -33,6 +33,7 @@ struct hf_pmtu_search {
 	uint16_t upper_bound; /* the route's MTU, or the smaller one that a router has reported */
 	uint8_t pings_sent;   /* number of pings sent of that size */
 	bool has_small_reply; /* a small ping has been answered */
+	struct hf_ms sent_at; /* of the ping that awaits its reply; 0: none does */
 	struct hf_ms due_at;  /* when the next ping or search is due; 0: at once */
 };
 
@@ -51,6 +52,10 @@ bool hf_pmtu_search_on_reply(struct hf_pmtu_search *search, uint16_t size, struc
  * size. */
 bool hf_pmtu_search_on_too_big(struct hf_pmtu_search *search, uint16_t size, uint16_t mtu,
 			       struct hf_ms now);
+
+/* Makes the last ping not count if this node has dropped a packet since then. That may have been
+ * the ping or its reply. */
+void hf_pmtu_search_discount_ping(struct hf_pmtu_search *search, struct hf_ms own_loss_at);
 
 /* Starts a search now, if the last one ended at least `idle_ms` ago. */
 void hf_pmtu_search_start_if_idle(struct hf_pmtu_search *search, uint32_t idle_ms,

@@ -5,6 +5,7 @@
 
 #include <errno.h>
 #include <linux/icmp.h>
+#include <linux/sock_diag.h>
 #include <netinet/icmp6.h>
 #include <netinet/in.h>
 #include <string.h>
@@ -12,7 +13,16 @@
 #include <unistd.h>
 
 #define MESSAGE_MAX 2048
-#define READ_BATCH  64 /* limit on the messages that are read at once */
+#define READ_BATCH  64	      /* limit on the messages that are read at once */
+#define PING_BUFFER (4 << 20) /* bytes; for the replies to several ticks' jumbo pings */
+
+static void enlarge_buffers(int fd)
+{
+	const int size = PING_BUFFER;
+
+	setsockopt(fd, SOL_SOCKET, SO_RCVBUFFORCE, &size, sizeof(size));
+	setsockopt(fd, SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof(size));
+}
 
 bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings)
 {
@@ -40,6 +50,9 @@ bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings)
 		setsockopt(fd6, IPPROTO_IPV6, IPV6_MTU_DISCOVER, &pmtu_mode, sizeof(pmtu_mode));
 		setsockopt(fd6, IPPROTO_IPV6, IPV6_RECVPKTINFO, &on, sizeof(on));
 	}
+	for (int i = 0; i < 2 && is_for_pings; i++)
+		if (listener->sockets[i].fd >= 0)
+			enlarge_buffers(listener->sockets[i].fd);
 	/* A kernel without IPv6 is no error. */
 	return fd4 >= 0 && (fd6 >= 0 || errno == EAFNOSUPPORT);
 }
@@ -49,6 +62,20 @@ void hf_icmp_listener_close(struct hf_icmp_listener *listener)
 	for (int i = 0; i < 2; i++)
 		if (listener->sockets[i].fd >= 0)
 			close(listener->sockets[i].fd);
+}
+
+uint32_t hf_icmp_listener_count_drops(const struct hf_icmp_listener *listener)
+{
+	uint32_t drops = 0;
+
+	for (int i = 0; i < 2; i++) {
+		uint32_t memory[SK_MEMINFO_VARS] = { 0 };
+
+		getsockopt(listener->sockets[i].fd, SOL_SOCKET, SO_MEMINFO, memory,
+			   &(socklen_t){ sizeof(memory) });
+		drops += memory[SK_MEMINFO_DROPS];
+	}
+	return drops;
 }
 
 static void read_messages(struct hf_icmp_listener *listener, uint32_t family)

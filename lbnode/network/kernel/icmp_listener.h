@@ -29,6 +29,9 @@ struct hf_icmp_listener {
 bool hf_icmp_listener_open(struct hf_icmp_listener *listener, bool is_for_pings);
 void hf_icmp_listener_close(struct hf_icmp_listener *listener);
 
+/* Returns how many messages the sockets have dropped so far, because their buffers were full. */
+uint32_t hf_icmp_listener_count_drops(const struct hf_icmp_listener *listener);
+
 /* Start and stop calling `handler`. After hf_icmp_listener_stop() the loop must run once more, to
  * close the handles. */
 void hf_icmp_listener_start(struct hf_icmp_listener *listener, uv_loop_t *loop,

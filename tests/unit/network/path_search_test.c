@@ -51,6 +51,20 @@ static void a_limit_is_found_that_nobody_tells(void **state)
 	}
 }
 
+/* This node drops every large reply itself, and gets the small ones. */
+static void own_losses_set_no_limit(void **state)
+{
+	struct hf_pmtu_search s = { 0 };
+
+	(void)state;
+	for (int64_t now = 1000; now < 30000; now += 1000) {
+		assert_int_equal(hf_pmtu_search_tick(&s, 9000, HF_MS(now)), 9000);
+		hf_pmtu_search_discount_ping(&s, HF_MS(now + 100));
+		hf_pmtu_search_discount_ping(&s, HF_MS(now + 200));
+	}
+	assert_int_equal(search(&s, &(int64_t){ 30000 }, 9000, 1500, 50), 1500);
+}
+
 static void clients_need_not_wait_until_the_search_is_over(void **state)
 {
 	struct hf_pmtu_search s = { 0 };
@@ -177,6 +191,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_path_that_takes_all_has_no_limit),
+		cmocka_unit_test(own_losses_set_no_limit),
 		cmocka_unit_test(a_limit_is_found_that_nobody_tells),
 		cmocka_unit_test(clients_need_not_wait_until_the_search_is_over),
 		cmocka_unit_test(who_answers_nothing_has_no_limit),
