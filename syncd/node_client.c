@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "syncd/node_client.h"
 
-#include <errno.h>
 #include <string.h>
 
 #include "lib/base/log.h"
@@ -53,12 +52,7 @@ static void send_credit(struct hf_node_client *c)
 
 static void send_owners(struct hf_node_client *c)
 {
-	int err = hf_node_send_owners(c->connection, c->syncd->sync, hf_now_us());
-
-	if (err == -EMSGSIZE)
-		hf_error("the table of owners does not fit a packet, so lbnode keeps the former "
-			 "one; are there hundreds of nodes in this cluster?");
-	if (err == -EMSGSIZE || !err)
+	if (!hf_node_send_owners(c->connection, c->syncd->sync, hf_now_us()))
 		c->owners_due = false;
 }
 

@@ -16,6 +16,7 @@
 
 #define USER		   "holdfast-check"
 #define WATCHDOG_TIMEOUT_S 10
+#define MESSAGE_BATCH_MAX  256 /* per wakeup, so that the loop's other handles get to run */
 
 struct hf_child {
 	const struct hf_child_callbacks *callbacks;
@@ -32,30 +33,43 @@ int hf_child_send(struct hf_child *c, const ProtobufCMessage *message, int descr
 	return hf_seqpacket_send(c->fd, message, descriptor);
 }
 
+int hf_child_send_packed(struct hf_child *c, const uint8_t *bytes, size_t length, int descriptor)
+{
+	return hf_seqpacket_send_packed(c->fd, bytes, length, descriptor);
+}
+
 void hf_child_disconnect(struct hf_child *c)
 {
 	shutdown(c->fd, SHUT_RDWR);
+}
+
+static int receive_from_child(struct hf_child *c)
+{
+	ProtobufCMessage *message;
+	const int err = hf_seqpacket_receive(c->fd, c->callbacks->message_type, &message, NULL);
+
+	if (err)
+		return err;
+	c->callbacks->on_message(c->context, message);
+	protobuf_c_message_free_unpacked(message, NULL);
+	return 0;
 }
 
 static void on_child_message(uv_poll_t *poll, int status, int events)
 {
 	HF_TIMED_STEP("reading the results of checks or name look-ups");
 	struct hf_child *c = poll->data;
-	ProtobufCMessage *message;
-	int err = hf_seqpacket_receive(c->fd, c->callbacks->message_type, &message, NULL);
+	int err = 0;
 
 	(void)status;
 	(void)events;
-	if (err == -EAGAIN)
+	for (int i = 0; i < MESSAGE_BATCH_MAX && !err && !c->is_stopped; i++)
+		err = receive_from_child(c);
+	if (!err || err == -EAGAIN)
 		return;
-	if (err) {
-		/* Disconnecting makes the child exit, and on_child_ended() then cleans up. */
-		uv_poll_stop(poll);
-		hf_child_disconnect(c);
-		return;
-	}
-	c->callbacks->on_message(c->context, message);
-	protobuf_c_message_free_unpacked(message, NULL);
+	/* Disconnecting makes the child exit, and on_child_ended() then cleans up. */
+	uv_poll_stop(poll);
+	hf_child_disconnect(c);
 }
 
 static void on_child_closed(uv_handle_t *handle)

@@ -40,6 +40,8 @@ void hf_child_disconnect(struct hf_child *child);
 /* Sends a message, and a copy of a descriptor with it, unless that is -1. Returns 0 or a negative
  * errno. */
 int hf_child_send(struct hf_child *child, const ProtobufCMessage *message, int descriptor);
+int hf_child_send_packed(struct hf_child *child, const uint8_t *bytes, size_t length,
+			 int descriptor);
 
 /* The remaining functions run in the child. */
 

@@ -59,7 +59,7 @@ void hf_client_disconnect(struct hf_client *c, int err)
 static int receive_message(struct hf_client *c)
 {
 	ProtobufCMessage *message = NULL;
-	int err = hf_seqpacket_receive(c->fd, c->program->reply_type, &message, NULL);
+	int err = hf_seqpacket_receive_answer(c->fd, c->program->reply_type, &message);
 
 	if (err)
 		return err;
@@ -158,7 +158,7 @@ int hf_client_send(struct hf_client *c, const ProtobufCMessage *message)
 
 int hf_client_send_packed(struct hf_client *c, const uint8_t *bytes, size_t length)
 {
-	return c && c->is_ready ? hf_seqpacket_send_packed(c->fd, bytes, length) : -ENOTCONN;
+	return c && c->is_ready ? hf_seqpacket_send_packed(c->fd, bytes, length, -1) : -ENOTCONN;
 }
 
 void hf_client_retain_message(struct hf_client *c)

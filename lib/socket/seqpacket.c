@@ -2,15 +2,25 @@
 #include "lib/socket/seqpacket.h"
 
 #include <errno.h>
+#include <fcntl.h>
+#include <stdbool.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/mman.h>
 #include <sys/socket.h>
+#include <sys/stat.h>
 #include <sys/time.h>
 #include <sys/un.h>
 #include <unistd.h>
 
+#include "lib/base/cleanup.h"
+
 /* Large enough to queue the records of tens of thousands of flows until the receiver reads them. */
 #define SEND_BUFFER (1 << 20)
+
+/* A packet of this one byte, with which no message begins, has its message in a file. */
+#define IN_FILE 0
 
 static _Thread_local uint8_t packet[HF_PACKET_MAX];
 
@@ -48,11 +58,11 @@ int hf_seqpacket_pair(int pair[2])
 	if (socketpair(AF_UNIX, SOCK_SEQPACKET | SOCK_CLOEXEC | SOCK_NONBLOCK, 0, pair) < 0)
 		return -errno;
 	for (int i = 0; i < 2; i++)
-		setsockopt(pair[i], SOL_SOCKET, SO_SNDBUF, &size, sizeof(size));
+		setsockopt(pair[i], SOL_SOCKET, SO_SNDBUFFORCE, &size, sizeof(size));
 	return 0;
 }
 
-static int send_bytes(int fd, const uint8_t *bytes, size_t length, int descriptor)
+int hf_seqpacket_send_packed(int fd, const uint8_t *bytes, size_t length, int descriptor)
 {
 	union control control = { .bytes = { 0 } };
 	struct iovec part = { (void *)bytes, length };
@@ -69,16 +79,39 @@ static int send_bytes(int fd, const uint8_t *bytes, size_t length, int descripto
 	return sendmsg(fd, &m, MSG_NOSIGNAL) < 0 ? -errno : 0;
 }
 
-int hf_seqpacket_send_packed(int fd, const uint8_t *bytes, size_t length)
-{
-	return send_bytes(fd, bytes, length, -1);
-}
-
 int hf_seqpacket_send(int fd, const ProtobufCMessage *message, int descriptor)
 {
 	if (protobuf_c_message_get_packed_size(message) > sizeof(packet))
 		return -EMSGSIZE;
-	return send_bytes(fd, packet, protobuf_c_message_pack(message, packet), descriptor);
+	return hf_seqpacket_send_packed(fd, packet, protobuf_c_message_pack(message, packet),
+					descriptor);
+}
+
+static bool pack_into_file(const ProtobufCMessage *message, size_t length, int file)
+{
+	uint8_t *bytes = malloc(length);
+	const bool is_written =
+		bytes &&
+		write(file, bytes, protobuf_c_message_pack(message, bytes)) == (ssize_t)length;
+
+	free(bytes);
+	return is_written;
+}
+
+int hf_seqpacket_send_answer(int fd, const ProtobufCMessage *message)
+{
+	const size_t length = protobuf_c_message_get_packed_size(message);
+	HF_AUTO_CLOSE int file = -1;
+
+	if (length <= sizeof(packet))
+		return hf_seqpacket_send_packed(fd, packet,
+						protobuf_c_message_pack(message, packet), -1);
+	if (length > HF_ANSWER_MAX)
+		return -EMSGSIZE;
+	file = memfd_create("answer", MFD_CLOEXEC);
+	if (file < 0 || !pack_into_file(message, length, file))
+		return -ENOMEM;
+	return hf_seqpacket_send_packed(fd, &(uint8_t){ IN_FILE }, 1, file);
 }
 
 static int descriptor_of(struct msghdr *m)
@@ -92,8 +125,9 @@ static int descriptor_of(struct msghdr *m)
 	return descriptor;
 }
 
-int hf_seqpacket_receive(int fd, const ProtobufCMessageDescriptor *kind, ProtobufCMessage **message,
-			 int *descriptor)
+/* Reads into `packet`. Returns the length, which exceeds the buffer's if it was cut, or a negative
+ * errno. */
+static ssize_t receive_packet(int fd, int *descriptor)
 {
 	union control control;
 	struct iovec part = { packet, sizeof(packet) };
@@ -102,17 +136,30 @@ int hf_seqpacket_receive(int fd, const ProtobufCMessageDescriptor *kind, Protobu
 
 	if (descriptor) {
 		m.msg_control = control.bytes;
-		m.msg_controllen = sizeof(control.bytes);
+		m.msg_controllen = CMSG_LEN(sizeof(*descriptor));
 	}
-	length = recvmsg(fd, &m, MSG_CMSG_CLOEXEC);
+	length = recvmsg(fd, &m, MSG_CMSG_CLOEXEC | MSG_TRUNC);
 	if (length < 0)
 		return errno == EINTR ? -EAGAIN : -errno;
 	if (descriptor)
 		*descriptor = descriptor_of(&m);
-	if (!length)
-		return -ENODATA;
-	*message = m.msg_flags & MSG_TRUNC ? NULL
-					   : protobuf_c_message_unpack(kind, NULL, length, packet);
+	return length ?: -ENODATA;
+}
+
+static ProtobufCMessage *unpack_packet(const ProtobufCMessageDescriptor *kind, size_t length)
+{
+	return length > sizeof(packet) ? NULL
+				       : protobuf_c_message_unpack(kind, NULL, length, packet);
+}
+
+int hf_seqpacket_receive(int fd, const ProtobufCMessageDescriptor *kind, ProtobufCMessage **message,
+			 int *descriptor)
+{
+	const ssize_t length = receive_packet(fd, descriptor);
+
+	if (length < 0)
+		return (int)length;
+	*message = unpack_packet(kind, length);
 	if (*message)
 		return 0;
 	if (descriptor && *descriptor >= 0) {
@@ -120,6 +167,36 @@ int hf_seqpacket_receive(int fd, const ProtobufCMessageDescriptor *kind, Protobu
 		*descriptor = -1;
 	}
 	return -EBADMSG;
+}
+
+static ProtobufCMessage *unpack_file(const ProtobufCMessageDescriptor *kind, int file)
+{
+	ProtobufCMessage *message = NULL;
+	struct stat status;
+	uint8_t *bytes;
+
+	/* Only a file in memory has seals. Reading any other could block. */
+	if (fcntl(file, F_GET_SEALS) < 0 || fstat(file, &status) < 0 ||
+	    status.st_size > HF_ANSWER_MAX)
+		return NULL;
+	bytes = malloc(status.st_size + 1);
+	if (bytes && pread(file, bytes, status.st_size, 0) == status.st_size)
+		message = protobuf_c_message_unpack(kind, NULL, status.st_size, bytes);
+	free(bytes);
+	return message;
+}
+
+int hf_seqpacket_receive_answer(int fd, const ProtobufCMessageDescriptor *kind,
+				ProtobufCMessage **message)
+{
+	HF_AUTO_CLOSE int file = -1;
+	const ssize_t length = receive_packet(fd, &file);
+
+	if (length < 0)
+		return (int)length;
+	*message = length == 1 && packet[0] == IN_FILE ? unpack_file(kind, file)
+						       : unpack_packet(kind, length);
+	return *message ? 0 : -EBADMSG;
 }
 
 const char *hf_seqpacket_strerror(int err)

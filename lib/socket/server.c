@@ -186,7 +186,7 @@ void hf_server_close(struct hf_server *s)
 
 int hf_connection_send(struct hf_connection *to, const ProtobufCMessage *message)
 {
-	return hf_seqpacket_send(to->fd, message, -1);
+	return hf_seqpacket_send_answer(to->fd, message);
 }
 
 int hf_connection_send_body(struct hf_connection *to, const ProtobufCMessage *body)
