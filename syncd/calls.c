@@ -28,7 +28,7 @@ static void end_call(struct hf_pending_call *c)
 {
 	LIST_REMOVE(c, link);
 	c->calls->count--;
-	free(c->call);
+	hf_call_free(c->call);
 	hf_tcp_close(&c->tcp);
 }
 
@@ -53,7 +53,7 @@ static void fail_call(void *pending, int err)
 	end_call(c);
 }
 
-_Static_assert(HF_CALL_ANSWER_MAX + 64 <= HF_PACKET_MAX, "every answer fits a packet");
+_Static_assert(HF_CALL_ANSWER_MAX + 64 <= HF_ANSWER_MAX, "every answer can be passed on");
 
 /* Passes the answer to the client, or tries again soon if the client can't take it now. */
 static void deliver_answer(uv_timer_t *timer)

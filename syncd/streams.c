@@ -34,8 +34,8 @@ struct inbound {
 	struct hf_client *program;
 	uint8_t request[2 + HF_SYNC_DATAGRAM_MAX];
 	size_t filled;
-	bool has_request;		  /* the request is complete */
-	uint8_t chunk[HF_CALL_REPLY_MAX]; /* a part of a snapshot, or the whole reply to a call */
+	bool has_request; /* the request is complete */
+	uint8_t *chunk;	  /* a part of a snapshot, or the whole reply to a call */
 };
 
 /* The outgoing TCP stream over which this node fetches a snapshot of records. */
@@ -52,6 +52,7 @@ static void close_inbound(struct inbound *s)
 	hf_snapshot_delete(s->snapshot);
 	hf_client_free(s->program);
 	protobuf_c_message_free_unpacked(s->question, NULL);
+	free(s->chunk);
 	hf_tcp_close(&s->tcp);
 }
 
@@ -89,14 +90,16 @@ static void send_to_program(void *inbound, const Holdfast__NodeHello *hello)
 static void relay_answer(void *inbound, const ProtobufCMessage *answer)
 {
 	struct inbound *s = inbound;
-	uint8_t packed[HF_CALL_ANSWER_MAX];
-	size_t length = 0;
+	size_t length = protobuf_c_message_get_packed_size(answer);
+	uint8_t *packed = length ? malloc(length) : NULL;
 
-	if (protobuf_c_message_get_packed_size(answer) <= sizeof(packed))
-		length = protobuf_c_message_pack(answer, packed);
+	if (packed)
+		s->chunk = hf_call_make_reply(&s->parsed, packed,
+					      protobuf_c_message_pack(answer, packed), &length);
+	free(packed);
 	hf_client_free(s->program);
 	s->program = NULL;
-	if (!length || !send_chunk(s, hf_call_write_reply(&s->parsed, packed, length, s->chunk)))
+	if (!s->chunk || !send_chunk(s, length))
 		close_inbound(s);
 }
 
@@ -141,7 +144,8 @@ static bool handle_request(struct inbound *s, size_t length)
 		return count_relays(s->streams) < CALLS_MAX && start_relay(s, syncd);
 	}
 	s->snapshot = hf_snapshot_new(syncd->sync, &s->parsed);
-	return s->snapshot && send_chunk(s, hf_snapshot_next(s->snapshot, s->chunk));
+	s->chunk = malloc(HF_FRAMES_CHUNK);
+	return s->snapshot && s->chunk && send_chunk(s, hf_snapshot_next(s->snapshot, s->chunk));
 }
 
 /* Collects the stream's length-prefixed request, and handles it when it is complete. Closes the

@@ -33,13 +33,22 @@ int hf_call_new(struct hf_sync *s, uint64_t id, uint32_t program, const uint8_t 
 	return 0;
 }
 
+void hf_call_free(struct hf_call *call)
+{
+	free(call->answer);
+	free(call);
+}
+
 static bool add_to_answer(void *call, const uint8_t *plain, size_t length, bool last)
 {
 	struct hf_call *c = call;
+	const bool fits = c->length + length <= HF_CALL_ANSWER_MAX;
+	uint8_t *answer = fits ? realloc(c->answer, c->length + length + 1) : NULL;
 
-	c->result = c->length + length > sizeof(c->answer) ? -EBADMSG : last;
-	if (c->result < 0)
+	c->result = answer ? last : fits ? -ENOMEM : -EBADMSG;
+	if (!answer)
 		return false;
+	c->answer = answer;
 	memcpy(c->answer + c->length, plain, length);
 	c->length += length;
 	return !last;
@@ -50,19 +59,23 @@ int hf_call_receive(struct hf_call *c, const uint8_t *bytes, size_t length)
 	return hf_frames_read(&c->reader, bytes, length, add_to_answer, c) ? -EBADMSG : c->result;
 }
 
-size_t hf_call_write_reply(const struct hf_request *r, const uint8_t *answer, size_t length,
-			   uint8_t *out)
+uint8_t *hf_call_make_reply(const struct hf_request *r, const uint8_t *answer, size_t length,
+			    size_t *reply_length)
 {
+	uint8_t *reply = malloc((length / HF_FRAME_PLAIN + 1) * HF_FRAMES_CHUNK);
 	struct hf_frame_writer writer;
-	size_t used = 0;
 
+	if (!reply)
+		return NULL;
 	hf_frames_init_writer(&writer, r->key);
+	*reply_length = 0;
 	do {
 		size_t part = length < HF_FRAME_PLAIN ? length : HF_FRAME_PLAIN;
 
-		used += hf_frames_write(&writer, answer, part, part == length, out + used);
+		*reply_length += hf_frames_write(&writer, answer, part, part == length,
+						 reply + *reply_length);
 		answer += part;
 		length -= part;
 	} while (length);
-	return used;
+	return reply;
 }

@@ -12,12 +12,11 @@
 #include "syncd/core/settings.h"
 
 #define HF_CALL_MESSAGE_MAX 4096 /* maximum size of a call's request message, in bytes */
-#define HF_CALL_ANSWER_MAX  65536
-#define HF_CALL_REPLY_MAX   (HF_CALL_ANSWER_MAX + HF_FRAMES_CHUNK)
+#define HF_CALL_ANSWER_MAX  (15 << 20)
 
 struct hf_call {
 	struct hf_frame_reader reader;
-	uint8_t answer[HF_CALL_ANSWER_MAX];
+	uint8_t *answer;
 	size_t length; /* bytes of the answer received so far */
 	int result;    /* the last result of hf_call_receive() */
 };
@@ -29,20 +28,22 @@ struct hf_call_request {
 	size_t length;
 };
 
-/* Builds a call to a program on another node. Returns 0 and sets *call, which the caller frees;
+/* Builds a call to a program on another node. Returns 0 and sets *call;
  * -ENOENT if the node is unknown or not alive; -EMSGSIZE if the message is empty or longer than
  * HF_CALL_MESSAGE_MAX; or -ENOMEM. */
 int hf_call_new(struct hf_sync *sync, uint64_t node, uint32_t program, const uint8_t *message,
 		size_t length, struct hf_us now, struct hf_call **call,
 		struct hf_call_request *request);
 
+void hf_call_free(struct hf_call *call);
+
 /* Processes received bytes of the reply. Returns 1 when the answer is complete, 0 if more must
- * follow, or -EBADMSG. */
+ * follow, -EBADMSG or -ENOMEM. */
 int hf_call_receive(struct hf_call *call, const uint8_t *bytes, size_t length);
 
-/* On the answering node: writes the reply to a request to `out`, which has room for
- * HF_CALL_REPLY_MAX bytes, and returns its length. `length` is HF_CALL_ANSWER_MAX at most. */
-size_t hf_call_write_reply(const struct hf_request *request, const uint8_t *answer, size_t length,
-			   uint8_t *out);
+/* On the answering node: returns the reply to a request, which the caller frees, and sets its
+ * length. Returns NULL if out of memory. */
+uint8_t *hf_call_make_reply(const struct hf_request *request, const uint8_t *answer, size_t length,
+			    size_t *reply_length);
 
 #endif

@@ -68,8 +68,8 @@ static bool open_at(int node, struct hf_request *request)
 static size_t answer(const struct hf_request *request, const uint8_t *bytes, size_t length,
 		     uint8_t **reply)
 {
-	*reply = malloc(HF_CALL_REPLY_MAX);
-	return hf_call_write_reply(request, bytes, length, *reply);
+	*reply = hf_call_make_reply(request, bytes, length, &length);
+	return length;
 }
 
 static void a_question_arrives_and_its_answer_too(void **state)
@@ -95,7 +95,7 @@ static void a_question_arrives_and_its_answer_too(void **state)
 	length = call->length;
 	assert_int_equal(length, 4);
 	assert_memory_equal(told, "that", 4);
-	free(call);
+	hf_call_free(call);
 	free(reply);
 }
 
@@ -115,13 +115,12 @@ static void answers_have_any_length_up_to_the_longest(void **state)
 
 		assert_true(open_at(1, &request));
 		length = answer(&request, bytes, lengths[i], &reply);
-		assert_in_range(length, lengths[i], HF_CALL_REPLY_MAX);
 		assert_int_equal(hf_call_receive(call, reply, length), 1);
 		told = call->answer;
 		length = call->length;
 		assert_int_equal(length, lengths[i]);
 		assert_memory_equal(told, bytes, length);
-		free(call);
+		hf_call_free(call);
 		free(reply);
 	}
 }
@@ -137,7 +136,7 @@ static void a_question_is_answered_once(void **state)
 	assert_true(open_at(1, &request));
 	assert_false(open_at(1, &request));
 	assert_int_equal(hf_sync_counts(core(1))->requests_refused, refused + 1);
-	free(call);
+	hf_call_free(call);
 }
 
 static void it_is_worth_nothing_to_another_node(void **state)
@@ -148,7 +147,7 @@ static void it_is_worth_nothing_to_another_node(void **state)
 	(void)state;
 	assert_false(open_at(2, &request));
 	assert_true(open_at(1, &request));
-	free(call);
+	hf_call_free(call);
 }
 
 static void no_byte_can_be_changed(void **state)
@@ -168,7 +167,7 @@ static void no_byte_can_be_changed(void **state)
 		length = answer(&request, (const uint8_t *)"done", 4, &reply);
 		reply[randombytes_uniform(length)] ^= 1;
 		assert_int_not_equal(hf_call_receive(call, reply, length), 1);
-		free(call);
+		hf_call_free(call);
 		free(reply);
 	}
 }
@@ -208,7 +207,7 @@ static void whom_nobody_can_ask(void **state)
 	assert_int_equal(hf_call_new(core(0), id_of(1), 2, message, HF_CALL_MESSAGE_MAX, now_of(0),
 				     &call, &asked),
 			 0);
-	free(call);
+	hf_call_free(call);
 }
 
 int main(void)
