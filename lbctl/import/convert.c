@@ -430,6 +430,21 @@ static void convert_affinity(struct hf_import *import, struct hf_virtual_server 
 			       "with this pool for port 20 and for 1024-65535");
 }
 
+static void report_one_packet(struct hf_import *import, const struct hf_virtual_server *server)
+{
+	const struct hf_location place = hf_import_locate(server->place, "ops", "");
+
+	if (is_scheduled_by(server, "sh mh"))
+		HF_REPORT_CHANGED(
+			import, place,
+			"one-packet scheduling: stateless, so each packet goes by its hash");
+	else
+		HF_REPORT_LOST(
+			import, place,
+			"one-packet scheduling: all datagrams of a socket go to one backend; "
+			"give a busy sender several source ports");
+}
+
 static void convert_server(struct hf_import *import, struct hf_virtual_server *server)
 {
 	const struct service_ports ports = find_service_ports(server);
@@ -457,9 +472,7 @@ static void convert_server(struct hf_import *import, struct hf_virtual_server *s
 		server->resets_on_down = false;
 	}
 	if (server->is_one_packet && server->protocol == HF_VIRTUAL_UDP)
-		HF_REPORT_CHANGED(
-			import, hf_import_locate(server->place, "ops", ""),
-			"one-packet scheduling: stateless, so each packet goes by its hash");
+		report_one_packet(import, server);
 }
 
 uint32_t hf_import_convert(struct hf_import *import)

@@ -50,11 +50,18 @@ static bool is_same_checker(const struct hf_checker *a, const struct hf_checker 
 	       is_same_command(a, b);
 }
 
-static bool convert_udp(struct hf_import *import, const struct hf_checker *c)
+static bool convert_udp(struct hf_import *import, const struct hf_real_server *real,
+			const struct hf_checker *c)
 {
 	if (c->payload && c->payload[strspn(c->payload, " ")] && c->needs_reply &&
 	    !(c->expected && strpbrk(c->expected, "xX")))
 		return true;
+	if (!c->needs_reply && real->method.kind != HF_FORWARD_DIRECT) {
+		HF_REPORT_CHANGED(import, c->place,
+				  "%s: no check is needed, since lbhost reports a closed port",
+				  c->name);
+		return false;
+	}
 	HF_REPORT_LOST(
 		import, c->place,
 		"%s: UDP checks need something to send, and an answer; add a check with `send` and "
@@ -136,7 +143,7 @@ static bool convert_command(struct hf_import *import, const struct hf_virtual_se
 }
 
 static bool convert_by_type(struct hf_import *import, const struct hf_virtual_server *server,
-			    struct hf_checker *c)
+			    const struct hf_real_server *real, struct hf_checker *c)
 {
 	switch (c->type) {
 	case HF_CHECKER_HTTP:
@@ -158,7 +165,7 @@ static bool convert_by_type(struct hf_import *import, const struct hf_virtual_se
 			"DNS_CHECK of the root: set `query` to a host that the servers know");
 		return false;
 	case HF_CHECKER_UDP:
-		return convert_udp(import, c);
+		return convert_udp(import, real, c);
 	case HF_CHECKER_MISC:
 		return convert_command(import, server, c);
 	case HF_CHECKER_TCP:
@@ -279,7 +286,7 @@ static bool convert_checker(struct hf_import *import, const struct hf_virtual_se
 			    const struct hf_real_server *real, struct hf_checker *c)
 {
 	c->is_tried = true;
-	if (!convert_check_port(import, server, c) || !convert_by_type(import, server, c))
+	if (!convert_check_port(import, server, c) || !convert_by_type(import, server, real, c))
 		return false;
 	compare_address(import, server, real, c);
 	convert_times(server, real, c);
