@@ -77,6 +77,7 @@ add_library(lbctl_views STATIC
     views/status.c
     views/status_view.c
     views/subject.c
+    views/subject_gather.c
     views/sync.c
     views/table.c
     views/top.c

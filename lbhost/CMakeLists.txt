@@ -33,7 +33,6 @@ add_executable(lbhost
     load/meter.c
     main.c
     report/baseline.c
-    report/firewall.c
     report/queues.c
     report/reporter.c
     report/results.c

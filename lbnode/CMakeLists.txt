@@ -73,7 +73,6 @@ target_link_libraries(lbnode_dataplane PUBLIC lbnode_plan_core holdfast_bpf lb_b
 add_library(lbnode_health_core STATIC
     health/core/active.c
     health/core/verdict.c
-    health/core/backend_state.c
     health/core/rise_fall.c
     health/core/checkers.c
     health/core/contact.c
@@ -87,12 +86,10 @@ add_library(lbnode_health_core STATIC
     health/core/init.c
     health/core/connectivity.c
     health/core/pool_status.c
-    health/core/preferred.c
     health/core/undrain.c
     health/core/outage_guard.c
     health/core/stand_ins.c
     health/core/override_index.c
-    health/core/split_brain.c
     health/core/override.c
     health/core/pending.c
     health/core/pool_silence.c
@@ -101,9 +98,12 @@ add_library(lbnode_health_core STATIC
     health/core/removed_kv.c
     health/core/override_renames.c
     health/core/schedule.c
-    health/core/self_isolation.c
+    health/core/probe_plan.c
+    health/core/cut_off.c
     health/core/slow_start.c
     health/core/restore.c
+    health/core/fair_queue.c
+    health/core/override_pruning.c
     health/core/fast_fail.c
     health/core/targets.c
     health/core/weights.c
@@ -114,25 +114,26 @@ target_link_libraries(lbnode_health_core PUBLIC lbnode_cluster_core lbnode_disco
 
 # One check of a backend.
 add_library(lbnode_health_probes STATIC
-    health/probes/linger.c
+    health/probes/exchange.c
+    health/probes/exchange_grpc.c
+    health/probes/exchange_http.c
+    health/probes/exchange_stream.c
+    health/probes/exchange_udp.c
     health/probes/probe.c
     health/probes/probe_command.c
-    health/probes/probe_grpc.c
-    health/probes/probe_http.c
-    health/probes/probe_lbhost.c
     health/probes/probe_socket.c
-    health/probes/probe_stream.c
     health/probes/probe_tls.c
     health/probes/prober_main.c
     health/probes/prober_process.c
     health/probes/supervisor.c
+    health/probes/tls_sessions.c
     health/probes/transfer.c)
 target_link_libraries(lbnode_health_probes PUBLIC lbnode_health_core holdfast_curl holdfast_daemon resolv)
 
 # Checks on the event loop.
 add_library(lbnode_health STATIC
     health/runner.c
-    health/setup.c)
+    health/probe_path.c)
 target_link_libraries(lbnode_health PUBLIC lbnode_health_probes lbnode_forwarding)
 
 # What is to be in force: ids, weights, tables. Without I/O.
@@ -307,13 +308,12 @@ add_library(lbnode_passive_core STATIC
     passive/core/evidence.c
     passive/core/outlier_detection.c
     passive/core/penalty.c
-    passive/core/sockets.c)
+    passive/core/ports.c)
 target_link_libraries(lbnode_passive_core PUBLIC lbnode_health_core)
 
 # Gathers the evidence on whether a backend fails its clients.
 add_library(lbnode_passive STATIC
-    passive/passive.c
-    passive/removed_backends.c)
+    passive/passive.c)
 target_link_libraries(lbnode_passive PUBLIC lbnode_homes lbnode_passive_core)
 
 # The factors by which load scales a pool's weights. Without I/O.
@@ -429,6 +429,7 @@ add_library(lbnode_control STATIC
     control/client_sampling.c
     control/scratch.c
     control/service_answers.c
+    control/port_probes.c
     control/service_probes.c
     control/discovery_problems.c
     control/status_export.c

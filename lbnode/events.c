@@ -28,7 +28,6 @@
 #include "lbnode/network/auto_interfaces.h"
 #include "lbnode/parts.h"
 #include "lbnode/passive/passive.h"
-#include "lbnode/passive/removed_backends.h"
 #include "lbnode/plan/active_backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/plan/planner.h"
@@ -70,8 +69,8 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 	if (changes.routes)
 		hf_auto_interfaces_add_default_routes(&p->interfaces);
 	hf_lease_client_renew_soon(&p->lease);
-	if (p->checks.tunnel)
-		hf_probe_tunnel_update(p->checks.tunnel);
+	if (p->checks.paths.tunnel)
+		hf_probe_tunnel_update(p->checks.paths.tunnel);
 	hf_l2_announcer_on_network_change(&p->l2_announcer, &changes);
 	/* When the kernel has dropped notifications, the socket is in error and libuv stops polling
 	 * it, so restart the poll. */
@@ -102,11 +101,11 @@ static void restore_kernel_state(struct hf_parts *p)
 	/* Netlink does not report changes of tcx programs, so with tcx check every time. */
 	if (changes.filters || hf_tc_has_tcx()) {
 		hf_interfaces_restore_filters(&p->interfaces);
-		if (p->checks.tunnel)
-			hf_probe_tunnel_restore(p->checks.tunnel);
+		if (p->checks.paths.tunnel)
+			hf_probe_tunnel_restore(p->checks.paths.tunnel);
 	}
-	if (p->checks.tunnel)
-		hf_probe_tunnel_catch_up(p->checks.tunnel);
+	if (p->checks.paths.tunnel)
+		hf_probe_tunnel_catch_up(p->checks.paths.tunnel);
 	hf_growing_map_grow_if_used(&p->dataplane->fragments);
 	hf_l2_announcer_repair(&p->l2_announcer);
 	hf_direct_monitor_tick(&p->direct_monitor, hf_planner_plan(p->planner));
@@ -134,9 +133,7 @@ static void run_once_a_second(struct hf_parts *p)
 	hf_interfaces_repair(&p->interfaces);
 	restore_kernel_state(p);
 	hf_planner_tick(p->planner, has_draining_flows, p);
-	hf_removed_backends_check_ports(&(struct hf_removed_backends_deps){
-		p->planner, p->forwarding, p->home_updater, p->passive, p->health });
-	hf_health_setup_mark_own_backends(&p->checks.runner, p->forwarding);
+	hf_check_runner_mark_own_backends(&p->checks, p->forwarding);
 	hf_own_backend_tick(&p->own_backend);
 	hf_reset_sender_read_plan(&p->reset_sender);
 	report_to_feed(p);
@@ -147,8 +144,7 @@ static void on_tick(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("doing periodic work");
 	struct hf_parts *p = timer->data;
-	const struct hf_drainer drainer = { &p->checks.runner, p->shared,
-					    p->lbnode.config->node.name };
+	const struct hf_drainer drainer = { &p->checks, p->shared, p->lbnode.config->node.name };
 
 	hf_readiness_poll_shadow_mode(&p->readiness);
 	/* True if this node has just started or stopped draining. */
@@ -161,12 +157,16 @@ static void on_tick(uv_timer_t *timer)
 	hf_reset_sender_tick(&p->reset_sender);
 	hf_drain_sync_share_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->backends, &p->homes->agents);
+	if (p->homes->agents.has_remote_return)
+		hf_check_runner_on_backend_answer(&p->checks);
+	p->homes->agents.has_remote_return = false;
+	hf_port_probes_tick(&p->port_probes);
 	hf_passive_tick(p->passive);
 	hf_announcer_tick(&p->announcer);
 	if (p->readiness.is_synced)
 		hf_balancer_tick(p->balancer);
 	if (hf_readiness_poll_traffic(&p->readiness))
-		hf_health_setup_on_client_traffic(&p->checks);
+		hf_check_runner_on_client_traffic(&p->checks);
 	p->readiness.is_peer_missing = hf_changes_is_peer_unreachable(p->changes);
 	hf_rx_probes_tick(&p->l2_announcer, p->readiness.is_peer_missing);
 	/* In active/standby pools, a backend that has taken over stays active (no preemption).
@@ -249,7 +249,7 @@ static void on_syncd_connected(void *context, bool connected)
 		hf_l2_announcer_on_nodes_change(&p->l2_announcer);
 	}
 	hf_health_set_syncd_connected(p->health, connected, hf_now());
-	hf_check_runner_reschedule(&p->checks.runner);
+	hf_check_runner_reschedule(&p->checks);
 }
 
 /* `nodes` are the ids of the cluster's nodes, `self` is this node's id, and `clock` is the
@@ -264,7 +264,7 @@ static void on_node_list(void *context, struct hf_stamp clock, uint64_t self, co
 	hf_shared_set_self_id(p->shared, self);
 	hf_health_set_nodes(p->health, nodes, count, hf_now());
 	hf_home_updater_set_nodes(p->home_updater, self, nodes, count);
-	hf_check_runner_reschedule(&p->checks.runner);
+	hf_check_runner_reschedule(&p->checks);
 }
 
 /* Handles KV entries that other nodes have published. */
@@ -278,7 +278,7 @@ static void on_kv_entries(void *context, struct hf_stamp clock, const struct hf_
 		hf_migration_merge(p->shared, &entries[i], hf_now());
 	for (uint32_t i = 0; i < count; i++)
 		hf_blackhole_handle_entry(&p->vip_probes.detector, &entries[i], hf_now());
-	hf_check_runner_reschedule(&p->checks.runner);
+	hf_check_runner_reschedule(&p->checks);
 }
 
 /* Reports to the health checker which nodes have appeared or gone missing. */
@@ -305,7 +305,7 @@ static void on_cluster_update(void *context, const struct hf_cluster_report *upd
 	hf_presences_update(&p->presences, update);
 	hf_l2_announcer_on_nodes_change(&p->l2_announcer);
 	report_presence_to_health(p);
-	hf_check_runner_reschedule(&p->checks.runner);
+	hf_check_runner_reschedule(&p->checks);
 }
 
 /* This node has asked the others for the backend of a flow, and none of the replies knows the flow.
@@ -366,7 +366,7 @@ void hf_on_configured(void *context)
 	struct hf_parts *p = context;
 
 	hf_flows_set_timeouts(&p->flows, p->lbnode.config);
-	hf_health_setup_update_tunnel(&p->checks);
+	hf_probe_paths_update_tunnel(&p->checks.paths);
 	hf_l2_announcer_configure(&p->l2_announcer);
 	hf_announcer_configure(&p->announcer);
 }

@@ -107,7 +107,7 @@ static int start_l2_announcer(struct hf_parts *p)
 		.peer_presences = &p->presences,
 		.lease_client = &p->lease,
 		.readiness = &p->readiness,
-		.check_runner = &p->checks.runner,
+		.check_runner = &p->checks,
 		.direct_monitor = &p->direct_monitor,
 		.netlink = p->netlink,
 	};
@@ -136,7 +136,7 @@ static int start_announcer(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.backends = p->backends,
 		.health = p->health,
-		.check_runner = &p->checks.runner,
+		.check_runner = &p->checks,
 		.shared = p->shared,
 		.path_probes = p->path_probes,
 		.readiness = &p->readiness,
@@ -189,13 +189,13 @@ static void stop_metrics(struct hf_parts *p)
 
 static int start_checks(struct hf_parts *p)
 {
-	hf_health_setup_start(&p->checks, p->forwarding, p->dataplane);
+	hf_check_runner_start(&p->checks, p->forwarding, p->dataplane);
 	return 0;
 }
 
 static void stop_checks(struct hf_parts *p)
 {
-	hf_health_setup_stop(&p->checks);
+	hf_check_runner_stop(&p->checks);
 }
 
 static int start_service_probes(struct hf_parts *p)
@@ -205,7 +205,7 @@ static int start_service_probes(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.flows = &p->flows,
 		.passive = p->passive,
-		.health_setup = &p->checks,
+		.check_runner = &p->checks,
 	};
 
 	hf_service_probes_start(&p->service_probes, &p->loop, &deps);
@@ -281,6 +281,7 @@ static struct hf_service_answers_deps service_answers_deps(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.dataplane = p->dataplane,
 		.flows = &p->flows,
+		.passive = p->passive,
 		.vip_probes = &p->vip_probes,
 		.service_probes = &p->service_probes,
 	};
@@ -317,7 +318,7 @@ static struct hf_manual_probe_deps manual_probe_deps(struct hf_parts *p)
 		.forwarding = p->forwarding,
 		.vip_probes = &p->vip_probes,
 		.passive = p->passive,
-		.health_setup = &p->checks,
+		.check_runner = &p->checks,
 	};
 }
 
@@ -343,7 +344,7 @@ static int start_control(struct hf_parts *p)
 		.dataplane = p->dataplane,
 		.reload = &p->reload,
 		.shared = p->shared,
-		.check_runner = &p->checks.runner,
+		.check_runner = &p->checks,
 		.changes = p->changes,
 		.drain = drain_answers_deps(p),
 		.backends = backend_answers_deps(p),
@@ -414,7 +415,7 @@ static int start_own_backend(struct hf_parts *p)
 		.home_updater = p->home_updater,
 		.interfaces = &p->interfaces,
 		.l2_announcer = &p->l2_announcer,
-		.check_runner = &p->checks.runner,
+		.check_runner = &p->checks,
 		.shared = p->shared,
 	};
 

@@ -161,25 +161,34 @@ static struct hf_certificate find_certificate(void *context, const struct hf_con
 	return hf_planner_keys(p->planner, pool)->certificate;
 }
 
+static struct hf_server_view observe_server(void *context, const struct hf_health_target *target,
+					    struct hf_ms since)
+{
+	const struct hf_parts *p = context;
+
+	return p->passive ? hf_passive_observe_server(p->passive, target, since)
+			  : (struct hf_server_view){ HF_SERVER_AWAITED, HF_PORT_AWAITED };
+}
+
 static int open_checks(struct hf_parts *p)
 {
-	const struct hf_health_setup_deps deps = {
+	const struct hf_check_runner_deps deps = {
 		.lbnode = &p->lbnode,
 		.shared = p->shared,
-		.agents = &p->homes->agents,
+		.observe_server = observe_server,
 		.on_change = hf_on_plan_input_changed,
 		.find_certificate = find_certificate,
 		.context = p,
 	};
-	const int err = hf_health_setup_init(&p->checks, &deps);
+	const int err = hf_check_runner_init(&p->checks, &deps);
 
-	p->health = p->checks.runner.health;
+	p->health = p->checks.health;
 	return err;
 }
 
 static void close_checks(struct hf_parts *p)
 {
-	hf_health_setup_free(&p->checks);
+	hf_check_runner_free(&p->checks);
 }
 
 static void restore_entry(void *context, const struct hf_kv_entry *entry)
@@ -355,7 +364,7 @@ static int open_planner(struct hf_parts *p)
 		.lbnode = &p->lbnode,
 		.forwarding = p->forwarding,
 		.shared = p->shared,
-		.check_runner = &p->checks.runner,
+		.check_runner = &p->checks,
 		.worker = p->plan_worker,
 		.sync = &p->sync.status,
 		.on_applied = hf_on_plan_applied,
@@ -469,9 +478,16 @@ static void close_home_updater(struct hf_parts *p)
 	hf_home_updater_delete(p->home_updater);
 }
 
+static void probe_port(void *probes, uint64_t member_key, const struct hf_pool_member *member,
+		       const struct hf_report_key *key)
+{
+	hf_port_probes_send(probes, member_key, member, key);
+}
+
 static int open_passive_health(struct hf_parts *p)
 {
 	const struct hf_passive_deps deps = {
+		.lbnode = &p->lbnode,
 		.planner = p->planner,
 		.forwarding = p->forwarding,
 		.health = p->health,
@@ -482,15 +498,20 @@ static int open_passive_health(struct hf_parts *p)
 		.presences = &p->presences,
 		.path_probes = p->path_probes,
 		.dataplane = p->dataplane,
+		.probe_port = probe_port,
+		.context = &p->port_probes,
 	};
 
 	p->passive = hf_passive_new(&deps);
+	p->port_probes.check_runner = &p->checks;
+	p->port_probes.passive = p->passive;
 	return p->passive ? 0 : -ENOMEM;
 }
 
 static void close_passive_health(struct hf_parts *p)
 {
 	hf_passive_delete(p->passive);
+	p->passive = NULL;
 }
 
 static int open_balancer(struct hf_parts *p)

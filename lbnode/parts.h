@@ -13,11 +13,12 @@
 #include "lbnode/cluster/core/presence.h"
 #include "lbnode/config/reload.h"
 #include "lbnode/control/node_metrics.h"
+#include "lbnode/control/port_probes.h"
 #include "lbnode/control/service_probes.h"
 #include "lbnode/control/traffic_history.h"
 #include "lbnode/drains/drain_sync.h"
 #include "lbnode/flows/flows.h"
-#include "lbnode/health/setup.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/direct_monitor.h"
 #include "lbnode/network/interfaces.h"
@@ -72,7 +73,7 @@ struct hf_parts {
 	struct hf_presences presences;
 
 	/* Health of backends: */
-	struct hf_health_setup checks;
+	struct hf_check_runner checks;
 	struct hf_health *health; /* shortcut to the health state inside `checks` */
 	/* Passive health checks, based on the clients' traffic. */
 	struct hf_passive *passive;
@@ -105,6 +106,7 @@ struct hf_parts {
 	struct hf_control *control;
 	struct hf_traffic_history traffic_history;
 	struct hf_service_probes service_probes;
+	struct hf_port_probes port_probes;
 	struct hf_node_metrics metrics;
 };
 

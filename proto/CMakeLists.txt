@@ -2,7 +2,7 @@
 find_program(HF_PROTOC NAMES protoc-c protoc REQUIRED) # protoc runs the plugin protoc-gen-c
 
 set(generated)
-foreach(name bgp change common control drain gossip lookup migration node notice override probe problem)
+foreach(name bgp change common control drain gossip grpc_health lookup migration node notice override probe problem)
     add_custom_command(
         OUTPUT ${CMAKE_CURRENT_BINARY_DIR}/${name}.pb-c.c ${CMAKE_CURRENT_BINARY_DIR}/${name}.pb-c.h
         COMMAND ${HF_PROTOC} --proto_path=${CMAKE_CURRENT_SOURCE_DIR}

@@ -8,7 +8,7 @@
 
 #include <stdint.h>
 
-/* The state of a backend (lbnode/health/core/backend_state.h). */
+/* The state of a backend (lbnode/health/core/backend_status.h). */
 enum hf_usable_state {
 	HF_USABLE_UP,
 	HF_USABLE_STARTING, /* up, but in slow start, at a reduced weight */

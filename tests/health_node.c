@@ -8,14 +8,34 @@
 #include "lbnode/health/core/internal.h"
 #include "lbnode/migration/core/cause_texts.h"
 
+struct hf_server_view (*observe_server)(void *context, const struct hf_health_target *target);
+
+static struct hf_server_view observe(void *context, const struct hf_health_target *target,
+				     struct hf_ms since)
+{
+	(void)since;
+	return observe_server ? observe_server(context, target)
+			      : (struct hf_server_view){ HF_SERVER_UNKNOWN, HF_PORT_AWAITED };
+}
+
+bool are_probes_delayed;
+
+static bool is_delayed(void *context, uint32_t target)
+{
+	(void)context;
+	(void)target;
+	return are_probes_delayed;
+}
+
 struct hf_health *health_node_new(const struct node_callbacks *callbacks, void *context,
 				  uint64_t seed, struct hf_stamp stamp, struct hf_ms now)
 {
 	const struct hf_shared_callbacks of_shared = { callbacks->publish, callbacks->on_change,
 						       context };
-	const struct hf_health_callbacks of_health = { callbacks->start_probe,
-						       callbacks->cancel_probe,
-						       callbacks->on_change };
+	const struct hf_health_callbacks of_health = {
+		callbacks->start_probe, callbacks->cancel_probe, is_delayed, context, observe,
+		callbacks->on_change
+	};
 	struct hf_shared_state *shared = hf_shared_new(&of_shared, seed, stamp, now);
 	struct hf_health *health =
 		shared ? hf_health_new(shared, &of_health, context, seed, now) : NULL;

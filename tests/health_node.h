@@ -13,6 +13,10 @@ struct node_callbacks {
 	void (*on_change)(void *context);
 };
 
+/* What all nodes know of servers. By default that is nothing. */
+extern struct hf_server_view (*observe_server)(void *context,
+					       const struct hf_health_target *target);
+
 /* Aborts if out of memory. */
 struct hf_health *health_node_new(const struct node_callbacks *callbacks, void *context,
 				  uint64_t seed, struct hf_stamp stamp, struct hf_ms now);
@@ -32,5 +36,8 @@ const struct hf_cause *cause_of(const char *text);
 /* Passes on syncd's list of nodes, of which this one is `self`. */
 void health_node_set_nodes(struct hf_health *health, uint64_t self, const uint64_t *nodes,
 			   uint32_t count, struct hf_ms now);
+
+/* Whether nodes keep their running probes waiting. */
+extern bool are_probes_delayed;
 
 #endif

@@ -507,6 +507,7 @@ void harness_apply_and_drain(struct harness *h, const char *yaml)
 void harness_set_down(struct harness *h, uint32_t backend, bool down)
 {
 	h->plan->pools[0].backends[backend].weight = down ? 0 : HF_CONFIG_WEIGHT_DEFAULT;
+	h->plan->pools[0].backends[backend].state = down ? HF_USABLE_DOWN : HF_USABLE_UP;
 	harness_plan(h, 0);
 }
 

@@ -4,6 +4,7 @@ usage: udp_load.py FLOWS VIP...
 
 Its log and its report are in the form of flowload's."""
 import contextlib
+import collections
 import json
 import select
 import signal
@@ -61,6 +62,7 @@ def main() -> None:
     while silent and time.monotonic() < deadline:
         silent -= run_round()
     print(json.dumps({"group": "udp", "connections": count, "broken": len(moved),
+                      "lost": collections.Counter(backends[flow] for flow in moved),
                       "stalled": len(silent), "faults": {"other_backend": len(moved)}}))
 
 

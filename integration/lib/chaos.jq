@@ -5,14 +5,17 @@ def lost_with_backend($happened; $doomed):
 def report($happened; $doomed):
     def sum(f): map(f) | add;
     max_by(.longest_gap_ms) as $worst |
-    (.[0] | lost_with_backend($happened; $doomed)) as $dead |
+    # UDP flows leave the killed backend, whose port is closed.
+    (map(select(.group == "udp") | lost_with_backend($happened; $doomed)) | add // 0) as $moved |
+    ($moved + (.[0] | lost_with_backend($happened; $doomed))) as $dead |
+    map(if .group == "udp" then .excused = lost_with_backend($happened; $doomed) else . end) |
     {
         events: ($happened | length),
         connections: sum(.connections),
         # Young connections count like the others; none of theirs is to the killed backend.
         broken: (sum(.broken + .stalled) - $dead),
-        broken_by_group: (map(select(.group and .broken + .stalled > 0)) | group_by(.group) |
-            map({(.[0].group): sum(.broken + .stalled)}) | add // {}),
+        broken_by_group: (map(select(.group and .broken + .stalled > (.excused // 0))) | group_by(.group) |
+            map({(.[0].group): sum(.broken + .stalled - (.excused // 0))}) | add // {}),
         to_dead_backends: $dead,
         longest_gap_ms: $worst.longest_gap_ms,
         longest_gap_in:

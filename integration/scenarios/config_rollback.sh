@@ -88,9 +88,13 @@ lbctl s1 rollback >$RUN/printed 2>&1
 expect "a rollback succeeds without s3, and names it" grep -q 'not reached: s3' $RUN/printed
 lbctl s1 apply --force --confirm 60 "$(with_weight 61)"
 for x in s1 s2; do expect "so does a confirmation, which can be repeated" lbctl $x confirm; done
-lbctl s1 apply --force "$(with_weight 62)"
+expect_refusal "diff does not call a node equal that it can't read" 3 'may differ' lbctl s1 diff
+large=$(with_weight 62)
+sed -i '/^pools:/r /dev/stdin' "$large" < <(seq -f '  # %0100g' 2000)
+lbctl s1 apply --force "$large"
 boot s3
 expect_within 30 "s3 catches up" files_have 62 62 62
+expect "even with a file of 200 kB" test "$(wc -c <$RUN/s3.yaml)" -gt 200000
 expect_within 30 "the cluster is whole again" is_whole
 lbctl s3 rollback
 expect "it fetches a revision that it has never had" files_have 61 61 61

@@ -63,7 +63,8 @@ make_container
 enable_be1
 publish 80
 expect_within 20 "a published port answers for the VIP" answers
-connects() { run_lbhost --doctor >"$SCRATCH/doctor" && grep "accepted on ports 80" "$SCRATCH/doctor"; }
+# It also finds fault with the ports of the other services, once nodes have probed them.
+connects() { grep "accepted on ports 80" <<<"$(run_lbhost --doctor)"; }
 expect "the doctor connects to it" connects
 
 withdraw

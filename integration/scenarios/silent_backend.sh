@@ -27,7 +27,7 @@ expect_within 90 "nobody is accused" names_none
 at_exit 'restart_lbhosts "$NODE_NAMES"'
 restart_lbhosts "lb1 lb2"
 expect_within 30 "a node that backends do not allow is named" \
-    names_silent lb3 NODE_NOT_ANSWERED
+    names_silent lb3 BACKEND_DISPUTED
 restart_lbhosts "$NODE_NAMES"
 
 at_exit 'add_address be2 "$vip" lo 2>/dev/null'
@@ -75,5 +75,5 @@ rehash
 stop_load
 restore_config
 has_no_probes() { does_not_print holdfast_probe tc_programs lb1 spine1; }
-expect_within 5 "the checks' programs have gone with them" has_no_probes
+expect_within 65 "the checks' programs go a minute after the last probe of a port" has_no_probes
 expect_within 90 "nobody is named any longer when all is well again" names_none

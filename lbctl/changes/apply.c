@@ -176,11 +176,17 @@ int hf_command_catch_up(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *all =
 		hf_gather_for_change(context->instance, HF_PART_FACTS | HF_PART_CONFIG_TEXT, NULL);
+	const struct hf_node *named = hf_cluster_node(all, context->args[0]);
 	char *text = find_text(context->instance, all, context->args[0]);
 	struct hf_applied applied = { .text = NULL };
 	struct hf_context c = *context;
 	int status;
 
+	if (!text && named && named->error[HOLDFAST__PROGRAM__PROGRAM_LBNODE][0]) {
+		hf_error("can't fetch the configuration of %s: %s; see `lbctl status`", named->name,
+			 named->error[HOLDFAST__PROGRAM__PROGRAM_LBNODE]);
+		return HF_EXIT_FAILED;
+	}
 	if (!text) {
 		hf_error("no node that answers has the name or the configuration \"%.80s\"; see "
 			 "`lbctl nodes`",
@@ -189,7 +195,7 @@ int hf_command_catch_up(const struct hf_context *context)
 	}
 	extract_shared_sections(text, strlen(text), &applied);
 	free(text);
-	applied.is_fetched = !hf_cluster_node(all, c.args[0]);
+	applied.is_fetched = !named;
 	c.applied = &applied;
 	c.node = HF_HERE;
 	status = hf_command_reload(&c);

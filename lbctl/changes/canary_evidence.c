@@ -146,7 +146,7 @@ static const char *cause_of(const Holdfast__BackendState *b)
 
 static bool is_down(const Holdfast__BackendState *b)
 {
-	return b && b->checked && !b->verdict_up;
+	return b && (b->checked || b->verdict_passed) && !b->verdict_up;
 }
 
 static bool is_drained_or_disabled(const char *state)
@@ -340,14 +340,20 @@ void hf_evidence_evaluate_pool(struct hf_pool_outlook *outlook, const struct hf_
 		*outlook = best;
 }
 
-/* Whether the node's pool has a backend with the address and tunnel endpoint of `wanted`. */
+/* Whether the node's pool has a backend with the address and tunnel endpoint of `wanted`. The
+ * search begins at *at, where the last one has ended, since most backends keep their order. */
 static bool has_server(const struct hf_node *n, const char *pool,
-		       const Holdfast__BackendState *wanted)
+		       const Holdfast__BackendState *wanted, size_t *at)
 {
-	HF_EACH (b, n->backends, backends)
+	const size_t count = n->backends ? n->backends->n_backends : 0;
+
+	for (size_t i = 0; i < count; i++, ++*at) {
+		const Holdfast__BackendState *b = n->backends->backends[*at % count];
+
 		if (strcmp(b->pool, pool) == 0 && strcmp(b->address, wanted->address) == 0 &&
 		    b->endpoint == wanted->endpoint)
 			return true;
+	}
 	return false;
 }
 
@@ -355,14 +361,20 @@ bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node 
 			     const Holdfast__ServiceState *s)
 {
 	const Holdfast__ServiceState *old = find_service(before, s);
+	bool keeps_server = false;
+	size_t at = 0;
 
 	if (!old || !s->total)
 		return s->total;
-	HF_EACH (b, now->backends, backends)
-		if (strcmp(b->pool, s->pool) == 0 && !b->fallback &&
-		    has_server(before, old->pool, b))
-			return false;
-	return true;
+	HF_EACH (b, now->backends, backends) {
+		if (strcmp(b->pool, s->pool) != 0 || b->fallback || (keeps_server && b->checked))
+			continue;
+		if (has_server(before, old->pool, b, &at))
+			keeps_server = true;
+		else if (!b->checked)
+			return true;
+	}
+	return !keeps_server;
 }
 
 static bool has_remote_backend(const Holdfast__Probed *probed)
@@ -397,19 +409,34 @@ void hf_evidence_update_result(struct hf_probe_result *result, const Holdfast__P
 			continue;
 		result->outcome = MAX(result->outcome, outcome);
 		result->is_unconfirmed |= outcome != HF_OUTCOME_NOT_SENT && !b->is_confirmed;
+		if ((outcome == HF_OUTCOME_SILENT || outcome == HF_OUTCOME_REFUSED) &&
+		    hf_probe_is_counted_on(b))
+			snprintf(result->rejecting, sizeof(result->rejecting), "%s", b->name);
 	}
 }
 
 void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__ServiceState *s,
-			   struct hf_probe_result result, bool control_answered)
+			   struct hf_probe_result result)
 {
 	const enum hf_probe_outcome outcome = result.outcome;
 	const char *name = HF_FORMAT("%s %s port %s", s->address, s->protocol, HF_PORTS(s));
 	const bool is_conclusive = hf_probe_is_conclusive(s);
 
+	if (outcome == HF_OUTCOME_ANSWERED && result.rejecting[0] && is_conclusive)
+		hf_evidence_record(&r->missing,
+				   "%s: backend %s does not accept the canary's connections, as "
+				   "others do; open the port in its firewall, also for the nodes",
+				   name, result.rejecting);
 	if (outcome == HF_OUTCOME_ANSWERED)
 		return;
-	if (is_conclusive && result.is_unconfirmed)
+	if (is_conclusive && result.is_unconfirmed && result.control == HF_OUTCOME_ANSWERED)
+		hf_evidence_record(
+			&r->missing,
+			"%s: no backend of pool %s accepts the canary's connections, as they do "
+			"for "
+			"another service; open the port in their firewalls, also for the nodes",
+			name, s->pool);
+	else if (is_conclusive && result.is_unconfirmed)
 		hf_evidence_record(
 			&r->unverified,
 			"%s: no backend of pool %s accepts the canary's connections, but "
@@ -418,7 +445,8 @@ void hf_evidence_add_probe(struct hf_evidence_report *r, const Holdfast__Service
 	else if (is_conclusive && outcome == HF_OUTCOME_REFUSED)
 		hf_evidence_record(&r->fault, "%s: no backend of pool %s accepts connections", name,
 				   s->pool);
-	else if (is_conclusive && outcome == HF_OUTCOME_SILENT && control_answered)
+	else if (is_conclusive && outcome == HF_OUTCOME_SILENT &&
+		 result.control >= HF_OUTCOME_REFUSED)
 		hf_evidence_record(&r->missing, "%s: no backend of pool %s has answered a probe",
 				   name, s->pool);
 	else if (!is_conclusive)

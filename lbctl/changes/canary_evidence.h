@@ -9,6 +9,7 @@
 #define HF_LBCTL_CANARY_EVIDENCE_H
 
 #include "lbctl/client/cluster.h"
+#include "lib/config/config.h"
 
 /* The findings about a canary (the node that tests a change). Each text describes the first finding
  * of its kind, or is NULL if there is none. */
@@ -33,8 +34,9 @@ void hf_evidence_add_checks(struct hf_evidence_report *report, const struct hf_n
 bool hf_evidence_is_down_until_changed(const struct hf_node *before, const struct hf_node *now,
 				       const char *pool, const char *backend);
 
-/* Whether a service must be probed after a configuration change: it is new, or has none of its old
- * backends left. `before` and `now` are the node before and after the change. */
+/* Whether a service must be probed after a configuration change: it is new, has none of its old
+ * backends left, or has a new one without a check. `before` and `now` are the node before and after
+ * the change. */
 bool hf_evidence_needs_probe(const struct hf_node *before, const struct hf_node *now,
 			     const Holdfast__ServiceState *service);
 
@@ -75,15 +77,18 @@ struct hf_probe_result {
 	/* Some backend has failed without a known cause. Its firewall may admit clients, but not
 	 * the nodes. */
 	bool is_unconfirmed;
+	/* The outcome for an unchanged service. Any answer shows that no router drops the answers.
+	 * A connection also shows that the pool's firewalls admit the nodes. */
+	enum hf_probe_outcome control;
+	/* A backend in service that has not accepted the connection, or "". */
+	char rejecting[HF_CONFIG_NAME_MAX + 1];
 };
 
 /* Adds the backends of one answer to a service's result. */
 void hf_evidence_update_result(struct hf_probe_result *result, const Holdfast__Probed *probed);
 
-/* Adds the outcome of probing a service to the report. `control_answered` means that a control
- * probe, of an unchanged service, was answered. Only then does silence point to the backends, and
- * not to a router or firewall that drops the answers. */
+/* Adds the outcome of probing a service to the report. */
 void hf_evidence_add_probe(struct hf_evidence_report *report, const Holdfast__ServiceState *service,
-			   struct hf_probe_result result, bool control_answered);
+			   struct hf_probe_result result);
 
 #endif

@@ -16,8 +16,6 @@ struct hf_canary_probes {
 	const struct hf_cluster *cluster;
 	struct hf_probe_result *results; /* one for each service of the canary */
 	size_t count, next;
-	/* A probe of an unchanged service was answered, so the network lets answers through. */
-	bool control_answered;
 };
 
 /* Probes the new services that have not answered yet, for about a second, and adds the outcomes so

@@ -11,8 +11,9 @@
 #include "lib/base/time.h"
 #include "proto/state.h"
 
-#define POLL_MS	     20
-#define DEFAULT_PORT 443
+#define POLL_MS		  20
+#define DEFAULT_PORT	  443
+#define ANSWER_TIMEOUT_MS 1200 /* a lost SYN is repeated after a second */
 
 static const Holdfast__Probed *query_probe(struct hf_probe_run *run,
 					   const Holdfast__ProbeAsk *request)
@@ -42,6 +43,7 @@ const Holdfast__Probed *hf_probe_next_page(struct hf_probe_run *run)
 	request.protocol = IPPROTO_TCP;
 	request.session = randombytes_random() | 1;
 	request.from = run->from;
+	request.knock = run->knocks;
 	request.begin = true;
 	probed = query_probe(run, &request);
 	request.begin = false;
@@ -63,6 +65,39 @@ bool hf_probe_is_conclusive(const Holdfast__ServiceState *s)
 bool hf_probe_has_answered(const Holdfast__ProbedBackend *b)
 {
 	return strcmp(b->result, "answers") == 0;
+}
+
+/* The probing node's own backend does not count, since local connections pass other rules. */
+static bool is_singled_out(const Holdfast__Probed *probed, const char *backend)
+{
+	bool has_failed = false, has_other_answered = false;
+
+	HF_EACH (b, probed, backends)
+		if (!b->is_own && strcmp(b->name, backend) == 0)
+			has_failed = !hf_probe_has_answered(b) && !b->error[0];
+		else if (!b->is_own)
+			has_other_answered |= hf_probe_has_answered(b);
+	return has_failed && has_other_answered;
+}
+
+static bool have_all_answered(const Holdfast__Probed *probed)
+{
+	HF_EACH (b, probed, backends)
+		if (hf_probe_is_counted_on(b) && strcmp(b->result, "silent") == 0)
+			return false;
+	return true;
+}
+
+bool hf_probe_singles_out(const char *instance, const struct hf_node *node,
+			  const Holdfast__ServiceState *service, const char *backend)
+{
+	struct hf_probe_run run = { instance,	       node,	      service, ANSWER_TIMEOUT_MS,
+				    have_all_answered, .knocks = true };
+	const bool is_alone = hf_probe_is_conclusive(service) &&
+			      is_singled_out(hf_probe_next_page(&run), backend);
+
+	hf_query_free_answers(&run.query, 1);
+	return is_alone;
 }
 
 bool hf_probe_is_counted_on(const Holdfast__ProbedBackend *b)

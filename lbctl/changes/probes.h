@@ -11,6 +11,7 @@ struct hf_probe_run {
 	const Holdfast__ServiceState *service;
 	uint32_t timeout_ms;
 	bool (*is_decided)(const Holdfast__Probed *so_far);
+	bool knocks;   /* the servers' programs see no connection */
 	uint32_t from; /* the first backend of the next page; 0 again after the last */
 	/* Owns the last result. The caller frees it with hf_query_free_answers(). */
 	struct hf_daemon_query query;
@@ -23,6 +24,11 @@ const Holdfast__Probed *hf_probe_next_page(struct hf_probe_run *run);
 /* Whether the service is one TCP port of one address. Backends need not serve all of a range, so
  * only then does a failed probe prove something. */
 bool hf_probe_is_conclusive(const Holdfast__ServiceState *service);
+
+/* Whether another backend accepts the node's connection to the service, but this one does not. Only
+ * the first page is probed. */
+bool hf_probe_singles_out(const char *instance, const struct hf_node *node,
+			  const Holdfast__ServiceState *service, const char *backend);
 
 bool hf_probe_has_answered(const Holdfast__ProbedBackend *backend);
 /* Whether the backend is up and in service, as far as its checks say. */

@@ -7,6 +7,7 @@
 
 #include "lbctl/changes/canary_probes.h"
 #include "lbctl/changes/change.h"
+#include "lbctl/changes/probes.h"
 #include "lbctl/changes/propagation.h"
 #include "lbctl/client/drain_state.h"
 #include "lbctl/client/exported_vips.h"
@@ -85,6 +86,18 @@ static void check_new_backends(struct wait_state *w, const char *pool)
 				return;
 }
 
+static bool has_reached(const struct wait_state *w, const Holdfast__BackendState *b,
+			enum hf_usable_state state)
+{
+	if (state == HF_USABLE_UP)
+		return !b->penalties && (hf_backend_is(b, HF_USABLE_UP) ||
+					 (w->goal == GOAL_FINE &&
+					  (hf_backend_is(b, HF_USABLE_STARTING) || b->other_role)));
+	return hf_backend_is(b, state) ||
+	       (state == HF_USABLE_DRAINED &&
+		(hf_backend_is(b, HF_USABLE_DISABLED) || hf_backend_is(b, HF_USABLE_REMOVED)));
+}
+
 static bool is_backend_in_state(struct wait_state *w, const struct hf_subject *s,
 				enum hf_usable_state state)
 {
@@ -95,16 +108,18 @@ static bool is_backend_in_state(struct wait_state *w, const struct hf_subject *s
 
 		if (b && state == HF_USABLE_UP && !has_new_check(w, b))
 			return false;
-		if (!b || hf_backend_is(b, state) ||
-		    (state == HF_USABLE_DRAINED &&
-		     (hf_backend_is(b, HF_USABLE_DISABLED) || hf_backend_is(b, HF_USABLE_REMOVED))))
+		if (!b || has_reached(w, b, state))
 			continue;
-		hf_append_text(&w->unmet, "%s is %s", s->name, b->state);
+		hf_append_text(&w->unmet, "%s is %s", s->name,
+			       b->penalties && state == HF_USABLE_UP &&
+					       !hf_backend_is(b, HF_USABLE_DOWN)
+				       ? "down for some services"
+				       : b->state);
 		if (hf_backend_is(b, HF_USABLE_REMOVED))
 			hf_append_text(&w->unmet, " on %s", n->name);
 		if (state == HF_USABLE_DRAINED)
 			hf_append_text(&w->unmet, "; `lbctl drain backend %s` drains it", s->name);
-		else if (hf_backend_is(b, HF_USABLE_DOWN))
+		else if (hf_backend_is(b, HF_USABLE_DOWN) || b->penalties)
 			hf_append_text(&w->unmet, ": %s", b->cause);
 		return false;
 	}
@@ -226,6 +241,7 @@ static void check_drained_vip(struct wait_state *w, const struct hf_node *n,
 static void check_drained_service(struct wait_state *w, const struct hf_subject *s)
 {
 	const struct hf_cluster *c = w->status.cluster;
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_FACTS);
 
 	for (uint32_t i = 0; i < c->count && !w->unmet; i++) {
 		const struct hf_node *n = &c->nodes[i];
@@ -234,6 +250,8 @@ static void check_drained_service(struct wait_state *w, const struct hf_subject 
 		if (v)
 			check_drained_vip(w, n, v);
 	}
+	if (!w->unmet && first && !first->lbnode->bgp && !hf_cluster_first_with(c, HF_PART_BGP))
+		hf_append_text(&w->unmet, "single VIPs can be drained only with BGP");
 	if (!w->unmet)
 		require_all_answers(w, HF_PART_BGP);
 }
@@ -299,6 +317,23 @@ static void probe_unused_service(struct wait_state *w, const Holdfast__ServiceSt
 		w->failed_probe = hf_probe_find_failure(w->context->instance, first, service);
 }
 
+/* The status knows of a port only after some seconds, and of a firewall only from clients. */
+static void probe_backend(struct wait_state *w, const struct hf_subject *s)
+{
+	const struct hf_node *first = hf_subjects_known_by(w->status.cluster, HF_SUBJECT_SERVICE);
+
+	if (!first || geteuid())
+		return;
+	HF_EACH (service, first->services, services)
+		if (!w->unmet && strcmp(service->pool, s->backend->pool) == 0 &&
+		    hf_probe_singles_out(w->context->instance, first, service, s->backend->name))
+			hf_append_text(
+				&w->unmet,
+				"%s does not accept connections to port %u, as other backends "
+				"do; start its server, and let its firewall admit the nodes",
+				s->name, service->port);
+}
+
 static void check_subject(struct wait_state *w, const struct hf_subject *s)
 {
 	const struct hf_problem *problem = hf_subject_worst_problem(s, &w->status.problems);
@@ -319,6 +354,8 @@ static void check_subject(struct wait_state *w, const struct hf_subject *s)
 		check_new_backends(w, s->service->pool);
 	if (s->kind == HF_SUBJECT_SERVICE && !w->unmet)
 		probe_unused_service(w, s->service);
+	if (s->kind == HF_SUBJECT_BACKEND && !w->unmet && !s->backend->other_role)
+		probe_backend(w, s);
 }
 
 static void check_subjects(struct wait_state *w)
@@ -350,7 +387,7 @@ static void poll_once(struct wait_state *w)
 	w->awaits_report = false;
 	free(w->failed_probe);
 	w->failed_probe = NULL;
-	hf_status_collect(&w->status, w->context);
+	hf_status_collect_about(&w->status, w->context, w->kind, w->name, w->goal == GOAL_FINE);
 	free(w->missed);
 	w->missed = w->context->node ? NULL : hf_name_unreached_nodes(s->cluster);
 	if (w->context->node && !s->cluster->count) {

@@ -8,11 +8,10 @@
 
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
-#include "lib/base/time.h"
 
 #define SAMPLE_INTERVAL_MS 200 /* between two readings of the counters */
-/* Limit for all pages of an answer: ten times what the largest supported configuration needs. */
-#define ALL_PAGES_TIMEOUT_MS 10000
+#define BACKENDS_PER_PAGE  1000
+#define PAGES_MAX	   4096 /* several times what the largest configuration needs */
 
 static const struct part {
 	enum hf_part part;
@@ -36,12 +35,24 @@ static const struct part {
 #undef PART
 };
 
-static void set_page_request(struct hf_daemon_query *q, const struct part *part, uint32_t from)
+static void set_page_request(struct hf_daemon_query *q, const struct part *part, uint32_t from,
+			     const struct hf_selection *selection)
 {
 	HF_SCOPED ProtobufCMessage *body = hf_message_new(part->type);
 
 	if (part->paged_field)
 		*(uint32_t *)hf_message_field(body, "from") = from;
+	if (part->part == HF_PART_BACKENDS)
+		((Holdfast__BackendsAsk *)body)->page_size = BACKENDS_PER_PAGE;
+	if (selection && part->part == HF_PART_BACKENDS) {
+		((Holdfast__BackendsAsk *)body)->backend = (char *)(selection->backend ?: "");
+		((Holdfast__BackendsAsk *)body)->pools = (char **)selection->pools;
+		((Holdfast__BackendsAsk *)body)->n_pools = selection->pool_count;
+	}
+	if (selection && part->part == HF_PART_SERVICES) {
+		((Holdfast__ServicesAsk *)body)->pools = (char **)selection->pools;
+		((Holdfast__ServicesAsk *)body)->n_pools = selection->pool_count;
+	}
 	if (part->part == HF_PART_CONFIG_TEXT)
 		((Holdfast__WrittenAsk *)body)->is_masked = geteuid() != 0;
 	hf_query_set_request(q, hf_part_program(part->part), part->request_field, body);
@@ -76,7 +87,8 @@ static int64_t store_page(struct hf_node *n, const struct part *part,
 struct job {
 	struct hf_node *node;
 	const struct part *part;
-	uint32_t from;
+	const struct hf_selection *selection; /* NULL: everything */
+	uint32_t from, pages;
 	bool done;
 };
 
@@ -97,7 +109,7 @@ static void fail_job(struct job *job, enum hf_query_failure failure, const char 
 	snprintf(job->node->error[program], HF_QUERY_ERROR_SIZE, "%s", error);
 }
 
-static void process_answer(struct job *job, const struct hf_daemon_query *q, struct hf_ms deadline)
+static void process_answer(struct job *job, const struct hf_daemon_query *q)
 {
 	int64_t next = store_page(job->node, job->part, q);
 
@@ -105,7 +117,7 @@ static void process_answer(struct job *job, const struct hf_daemon_query *q, str
 		fail_job(job, q->failure,
 			 q->error[0] ? q->error
 				     : "unexpected answer; does it have another version?");
-	else if (next && (next <= job->from || hf_now().ms > deadline.ms))
+	else if (next && (next <= job->from || ++job->pages == PAGES_MAX))
 		fail_job(job, HF_QUERY_OTHER_ERROR, "its answer does not end; restart it");
 	job->done |= !next;
 	job->from = (uint32_t)next;
@@ -116,7 +128,6 @@ static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uin
 {
 	HF_SCOPED struct hf_daemon_query *queries = hf_allocate(count, sizeof(*queries));
 	HF_SCOPED struct job **active_jobs = hf_allocate(count, sizeof(struct job *));
-	struct hf_ms deadline = HF_MS(hf_now().ms + ALL_PAGES_TIMEOUT_MS);
 
 	for (uint32_t active_count = 1; active_count;) {
 		active_count = 0;
@@ -124,20 +135,20 @@ static void run_jobs(const char *instance, struct job *jobs, uint32_t count, uin
 			if (jobs[i].done)
 				continue;
 			hf_query_set_node(jobs[i].node, &queries[active_count]);
-			set_page_request(&queries[active_count], jobs[i].part, jobs[i].from);
+			set_page_request(&queries[active_count], jobs[i].part, jobs[i].from,
+					 jobs[i].selection);
 			active_jobs[active_count++] = &jobs[i];
 		}
 		hf_query_run(instance, queries, active_count, timeout_ms);
 		for (uint32_t i = 0; i < active_count; i++)
-			process_answer(active_jobs[i], &queries[i], deadline);
+			process_answer(active_jobs[i], &queries[i]);
 		hf_query_free_answers(queries, active_count);
 	}
 }
 
-/* Queries all nodes for these parts of their state. The answers go to a node's `second_sample` if
- * it has one, or else to the node itself. Skips parts that are already present, and daemons that
- * have failed to answer before. */
-static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int parts)
+/* The answers go to a node's `second_sample` if it has one. */
+void hf_gather_more(const char *instance, struct hf_cluster *c, unsigned int parts,
+		    const struct hf_selection *selection)
 {
 	HF_SCOPED struct job *jobs = hf_allocate((size_t)c->count * HF_PART_COUNT, sizeof(*jobs));
 	uint32_t count = 0;
@@ -149,7 +160,9 @@ static void fetch_parts(const char *instance, struct hf_cluster *c, unsigned int
 			if (parts & p->part && hf_node_can_query(n) &&
 			    !hf_node_has_part(target, p->part) &&
 			    !n->error[hf_part_program(p->part)][0])
-				jobs[count++] = (struct job){ .node = target, .part = p };
+				jobs[count++] = (struct job){ .node = target,
+							      .part = p,
+							      .selection = selection };
 	}
 	run_jobs(instance, jobs, count, c->timeout_ms);
 }
@@ -193,7 +206,7 @@ static void add_self(const char *instance, struct hf_cluster *c, const struct hf
 	*n = *self;
 	c->nodes = n;
 	c->count = 1;
-	fetch_parts(instance, c, HF_PART_FACTS);
+	hf_gather_more(instance, c, HF_PART_FACTS, NULL);
 	if (n->lbnode)
 		snprintf(n->name, HF_NAME_SIZE, "%s", n->lbnode->node);
 	snprintf(c->local_name, sizeof(c->local_name), "%s", n->name);
@@ -264,7 +277,7 @@ static struct hf_cluster *gather_with_timeout(uint32_t timeout_ms, const char *i
 
 	if (only)
 		restrict_to_node(c, only);
-	fetch_parts(instance, c, parts);
+	hf_gather_more(instance, c, parts, NULL);
 	if (only && !only[0] && c->count)
 		set_local_name(c);
 	return c;
@@ -288,5 +301,5 @@ void hf_gather_second_sample(const char *instance, struct hf_cluster *c, unsigne
 		*n->second_sample =
 			(struct hf_node){ .local = n->local, .id = n->id, .liveness = n->liveness };
 	}
-	fetch_parts(instance, c, parts);
+	hf_gather_more(instance, c, parts, NULL);
 }

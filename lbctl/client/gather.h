@@ -16,6 +16,20 @@ struct hf_cluster *hf_gather(const char *instance, unsigned int parts, const cha
  * daemon may be busy, for instance because it has just started. */
 struct hf_cluster *hf_gather_for_change(const char *instance, unsigned int parts, const char *only);
 
+#define HF_SELECTION_POOLS_MAX 32
+
+/* Which services and backends are wanted. Nodes may send more. */
+struct hf_selection {
+	const char *backend; /* a name or an address; NULL: all */
+	const char *pools[HF_SELECTION_POOLS_MAX];
+	uint32_t pool_count; /* 0: all */
+};
+
+/* Fetches further parts. Skips those that are present, and daemons that have failed to answer.
+ * `selection` may be NULL. */
+void hf_gather_more(const char *instance, struct hf_cluster *cluster, unsigned int parts,
+		    const struct hf_selection *selection);
+
 /* Queries the same nodes again after 200 ms, and stores the answers in each node's `second_sample`.
  * Skips daemons that did not answer the first time. */
 void hf_gather_second_sample(const char *instance, struct hf_cluster *cluster, unsigned int parts);

@@ -7,7 +7,10 @@ const struct hf_command hf_monitoring_commands[] = {
 		.name = "status",
 		.synonyms = "show info health",
 		.run = hf_command_status,
-		.options = HF_OPTIONS(HF_VIEW_OPTIONS),
+		.options = HF_OPTIONS(
+			HF_VIEW_OPTIONS,
+			HF_OPTION_WITH_HELP("all",
+					    "List every problem and pool, even if they are many")),
 		.summary = "Show whether anything is wrong, and what to do",
 		.details =
 			"Problems come first, each with a remedy. Their marks are !! for an "

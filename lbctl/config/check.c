@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* lbctl check and lbctl diff: whether a configuration is valid, and what it would change. */
 #include <errno.h>
+#include <regex.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -247,6 +248,21 @@ static bool has_valid_members(const struct hf_config_pool *pool, struct hf_confi
 	return err != -EINVAL;
 }
 
+static void warn_of_wide_escapes(const char *path, const struct hf_config *config)
+{
+	regmatch_t range = { 0, (regoff_t)config->text_length };
+	regex_t pattern;
+
+	if (regcomp(&pattern, "^[^#]*(send|expect)\"?: *\"[^\"]*\\\\x[89a-f]",
+		    REG_EXTENDED | REG_ICASE | REG_NEWLINE) != 0)
+		return;
+	if (regexec(&pattern, config->text, 1, &range, REG_STARTEND) == 0)
+		hf_warning("%s: YAML turns a check's escapes from \\x80 on into two bytes each; "
+			   "for single bytes, use base64, as in `!!binary 0g==`",
+			   path);
+	regfree(&pattern);
+}
+
 /* Whether the files that the configuration refers to, and that nodes watch for changes, are valid:
  * lists of clients and of backends. */
 static bool has_valid_files(const struct hf_config *config, struct hf_config_error *error)
@@ -287,6 +303,7 @@ int hf_command_check(const struct hf_context *context)
 		fprintf(stderr, "%s\n", error.text);
 		return HF_EXIT_FAILED;
 	}
+	warn_of_wide_escapes(path, config);
 	if (!context->offline && !config->node.sets_up)
 		warn_of_missing_addresses(config);
 	for (uint32_t i = 0; i < config->pool_count; i++) {
@@ -358,9 +375,13 @@ static int compare_with_running(const struct hf_context *context, const struct h
 	struct hf_changes changes = { .count = 0 };
 	int status = HF_EXIT_UNKNOWN;
 
+	HF_EACH_NODE (other, c)
+		if (!other->local && !other->backends && !context->node)
+			hf_warning("%s has not answered, so its flows are not counted",
+				   other->name);
 	if (context->node)
 		n = c->count ? &c->nodes[0] : NULL;
-	if (!n || !n->backends || !n->services)
+	if (!n || !n->backends || !n->services || n->error[HOLDFAST__PROGRAM__PROGRAM_LBNODE][0])
 		hf_error("lbnode does not answer, so what is in force is not known");
 	else if (hf_changes_of_config(&changes, c, n, config))
 		status = finish_diff(context, &changes, show_changes);
@@ -381,13 +402,14 @@ static int compare_configurations(const struct hf_context *context)
 	int status;
 	struct hf_cluster *c = hf_view_gather(context, HF_PART_CONFIG_TEXT, &status);
 	struct hf_changes changes = { .count = 0 };
+	const bool is_complete = hf_changes_between_nodes(&changes, c) == c->count && !status;
 
-	if (status != HF_EXIT_UNKNOWN) {
-		int differs;
-
-		hf_changes_between_nodes(&changes, c);
-		differs = finish_diff(context, &changes, show_node_differences);
-		status = status ? status : differs;
+	if (changes.count || is_complete) {
+		status = finish_diff(context, &changes, show_node_differences);
+	} else {
+		hf_error("not all nodes' configurations could be read, so they may differ; see "
+			 "`lbctl status`");
+		status = HF_EXIT_UNKNOWN;
 	}
 	hf_cluster_free(c);
 	return status;

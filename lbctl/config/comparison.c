@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbctl/config/comparison.h"
 
+#include <stdlib.h>
 #include <string.h>
 
 #include "lbctl/config/file.h"
@@ -48,16 +49,30 @@ static void load_service_files(const struct hf_config *config)
 		hf_config_merge_file(config, i, NULL, 0);
 }
 
+static void find_runs(struct hf_comparison *c, const Holdfast__Backends *all)
+{
+	for (size_t i = 0; all && i < all->n_backends; i++) {
+		if (!i || strcmp(all->backends[i]->pool, all->backends[i - 1]->pool) != 0) {
+			c->runs = hf_resize_array(c->runs, c->run_count + 1, sizeof(*c->runs));
+			c->runs[c->run_count++] = (struct hf_backend_run){ &all->backends[i], 0 };
+		}
+		c->runs[c->run_count - 1].count++;
+	}
+}
+
 bool hf_comparison_init(struct hf_comparison *c, struct hf_changes *changes,
 			const struct hf_cluster *cluster, const struct hf_node *node,
 			const struct hf_config *next)
 {
-	int err;
+	int err = 0;
 
 	*c = (struct hf_comparison){ changes, cluster, node, .old = unmask_config(node, next) };
-	err = hf_config_reparse(next, &c->next);
+	find_runs(c, node->backends);
+	if (hf_config_watched_file(next, 0))
+		err = hf_config_reparse(next, &c->copy);
+	c->next = c->copy ?: next;
 	load_service_files(c->old);
-	load_service_files(c->next);
+	load_service_files(c->copy);
 	if (!err && c->old)
 		err = hf_config_edit_init(&c->edit, c->old, c->next);
 	if (err)
@@ -69,7 +84,8 @@ void hf_comparison_destroy(struct hf_comparison *c)
 {
 	hf_config_edit_free(&c->edit);
 	hf_config_free(c->old);
-	hf_config_free(c->next);
+	hf_config_free(c->copy);
+	free(c->runs);
 }
 
 uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend)

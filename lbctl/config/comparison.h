@@ -11,6 +11,12 @@
 #include "lib/config/edit.h"
 #include "lib/config/values.h"
 
+/* Adjacent backends of one pool. */
+struct hf_backend_run {
+	Holdfast__BackendState *const *first;
+	uint32_t count;
+};
+
 struct hf_comparison {
 	struct hf_changes *changes;
 	const struct hf_cluster *cluster; /* flows are counted on all nodes of this cluster */
@@ -20,6 +26,9 @@ struct hf_comparison {
 	 * version can't load it. */
 	const struct hf_config *old, *next;
 	struct hf_config_edit edit;
+	const struct hf_config *copy; /* of `next`, if that needs its service files loaded */
+	struct hf_backend_run *runs;  /* of the node's backends */
+	uint32_t run_count;
 };
 
 /* Returns false after logging an error. Call hf_comparison_destroy() in either case. */

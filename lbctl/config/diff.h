@@ -21,8 +21,9 @@
 bool hf_changes_of_config(struct hf_changes *changes, const struct hf_cluster *cluster,
 			  const struct hf_node *node, const struct hf_config *next);
 /* Adds a change for each configuration key whose value differs between the nodes that have
- * answered. Ignores keys that are meant to differ, such as the section `node`. */
-void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *cluster);
+ * answered. Ignores keys that are meant to differ, such as the section `node`. Returns how many
+ * nodes were compared. */
+uint32_t hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *cluster);
 
 /* Whether the key with this path is meant to differ between nodes. */
 bool hf_is_per_node_key(const char *path);

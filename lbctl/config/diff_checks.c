@@ -10,7 +10,7 @@
 #include "lib/config/digest.h"
 
 /* Whether health checks may go to each backend's own port instead of the check's port
- * (lbnode/health/runner.c). */
+ * (lbnode/health/probe_path.c). */
 static bool uses_backend_ports(const struct hf_config_pool *pool)
 {
 	if (pool->check.has_own_port || pool->check.through == HF_CONFIG_THROUGH_TUNNEL)

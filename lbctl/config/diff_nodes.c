@@ -113,7 +113,7 @@ static bool read_node_effective(const struct hf_node *n, struct hf_config_values
 	return is_read;
 }
 
-void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *c)
+uint32_t hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluster *c)
 {
 	struct values_reader *readers = hf_allocate(c->count, sizeof(*readers));
 	const bool is_effective = can_load_all(c);
@@ -133,4 +133,5 @@ void hf_changes_between_nodes(struct hf_changes *changes, const struct hf_cluste
 	for (uint32_t i = 0; i < count; i++)
 		hf_config_values_free(&readers[i].values);
 	free(readers);
+	return count;
 }

@@ -72,6 +72,16 @@ static uint32_t collect_next_members(const struct hf_running_pool *running,
 	return count;
 }
 
+static bool are_same_members(const struct hf_maglev_member *a, const struct hf_maglev_member *b,
+			     uint32_t count)
+{
+	for (uint32_t i = 0; i < count; i++)
+		if (a[i].value != b[i].value || a[i].weight != b[i].weight ||
+		    strcmp(a[i].name, b[i].name) != 0)
+			return false;
+	return true;
+}
+
 /* Returns the percentage of slots that would get another backend. 0: none, or it is unknown. */
 static double moved_slots_percent(const struct hf_running_pool *running,
 				  const struct hf_config_pool *pool)
@@ -87,7 +97,9 @@ static double moved_slots_percent(const struct hf_running_pool *running,
 			now[now_count++] = (struct hf_maglev_member){ running->list[i]->name,
 								      running->list[i]->weight,
 								      (uint16_t)(i + 1) };
-	if (now_count && next_count && !hf_maglev_fill(now, now_count, slots, pool->table_size) &&
+	if (now_count && next_count &&
+	    (now_count != next_count || !are_same_members(now, next, now_count)) &&
+	    !hf_maglev_fill(now, now_count, slots, pool->table_size) &&
 	    !hf_maglev_fill(next, next_count, slots + pool->table_size, pool->table_size))
 		for (uint32_t k = 0; k < pool->table_size; k++)
 			moved += slots[k] != slots[pool->table_size + k];
@@ -178,7 +190,7 @@ static void diff_slots(const struct hf_comparison *c, const struct hf_running_po
 		       const struct hf_config_pool *pool)
 {
 	const double moved = moved_slots_percent(running, pool);
-	const uint64_t flows = hf_count_flows(c, running->name, NULL);
+	const uint64_t flows = moved > 0 ? hf_count_flows(c, running->name, NULL) : 0;
 	const bool is_stateless = has_stateless_service(c->next, pool);
 
 	if (moved > 0)

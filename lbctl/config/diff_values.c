@@ -114,7 +114,7 @@ void hf_diff_values(const struct hf_comparison *c)
 
 	if (c->old)
 		is_read = hf_config_effective_values(c->old, &c->edit, &now) == 0 &&
-			  hf_config_effective_values(c->next, NULL, &next) == 0;
+			  hf_config_effective_values(c->next, &c->edit, &next) == 0;
 	else
 		is_read = hf_node_written(c->node, &now) &&
 			  read_written(c->next->text, c->next->text_length, &next);

@@ -9,16 +9,19 @@
 
 struct hf_running_pool hf_running_pool_by_name(const struct hf_comparison *c, const char *name)
 {
-	struct hf_running_pool now = {
-		.name = name,
-		.config = hf_pool_by_name(c->old, name),
-		.list = hf_allocate(c->node->backends->n_backends,
-				    sizeof(Holdfast__BackendState *)),
-	};
+	struct hf_running_pool now = { .name = name,
+				       .config = hf_pool_by_name(c->old, name),
+				       .list = hf_allocate(1, sizeof(Holdfast__BackendState *)) };
 
-	HF_EACH (b, c->node->backends, backends)
-		if (strcmp(b->pool, name) == 0 && !hf_backend_is(b, HF_USABLE_REMOVED))
-			now.list[now.count++] = b;
+	HF_EACH_IN (run, c->runs, c->run_count) {
+		if (strcmp(run->first[0]->pool, name) != 0)
+			continue;
+		now.list = hf_resize_array(now.list, now.count + run->count,
+					   sizeof(Holdfast__BackendState *));
+		for (uint32_t i = 0; i < run->count; i++)
+			if (!hf_backend_is(run->first[i], HF_USABLE_REMOVED))
+				now.list[now.count++] = run->first[i];
+	}
 	return now;
 }
 

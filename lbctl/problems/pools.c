@@ -48,12 +48,16 @@ static void report_no_serving_backend(struct hf_problems *problems,
 {
 	const Holdfast__BackendState *last = NULL;
 	struct hf_problem *problem;
+	bool has_drained = false; /* that is the cause then, and replicas are not to blame */
 
+	HF_EACH_IN (b, backends, count)
+		has_drained |= strcmp(b->first->pool, pool) == 0 && b->first->verdict_up &&
+			       !hf_backend_is(b->first, HF_USABLE_UP);
 	for (uint32_t i = 0; i < count; i++) {
 		const Holdfast__BackendState *b = backends[i].best_explanation;
 
 		if (strcmp(b->pool, pool) == 0 && hf_backend_is(b, HF_USABLE_DOWN) &&
-		    (!last || b->verdict_s < last->verdict_s))
+		    !(b->other_role && has_drained) && (!last || b->verdict_s < last->verdict_s))
 			last = b;
 	}
 	problem =

@@ -2,6 +2,7 @@
 #include "lbctl/problems/problems.h"
 
 #include <ctype.h>
+#include <search.h>
 #include <stdarg.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -10,12 +11,25 @@
 #include "lbctl/memory.h"
 #include "lib/system/pod.h"
 
-static struct hf_problem *find_by_text(const struct hf_problems *problems, const char *text)
+#define POOL_NAMES_MAX 8 /* in a problem's text */
+
+struct indexed_text {
+	const char *text; /* must be first, for hf_compare_keys() */
+	uint32_t position;
+};
+
+/* Returns the problem with this text. If there is none, returns NULL, and the caller must append
+ * it. */
+static struct hf_problem *find_or_index(struct hf_problems *problems, const char *text)
 {
-	HF_EACH_IN (p, problems->list, problems->count)
-		if (strcmp(p->text, text) == 0)
-			return p;
-	return NULL;
+	struct indexed_text *key = hf_allocate(1, sizeof(*key)), **found;
+
+	*key = (struct indexed_text){ text, problems->count };
+	found = tsearch(key, &problems->by_text, hf_compare_keys);
+	if (!found || *found == key)
+		return NULL;
+	free(key);
+	return &problems->list[(*found)->position];
 }
 
 struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Problem code,
@@ -29,7 +43,7 @@ struct hf_problem *hf_problem_add(struct hf_problems *problems, Holdfast__Proble
 	va_start(arguments, format);
 	text = hf_vformat_text(format, arguments);
 	va_end(arguments);
-	p = find_by_text(problems, text);
+	p = find_or_index(problems, text);
 	if (p) {
 		free(text);
 	} else {
@@ -55,15 +69,22 @@ void hf_problem_add_pool(struct hf_problem *p, const char *pool)
 		if ((at == p->pools || at[-1] == ' ') && (!at[length] || at[length] == ','))
 			return;
 	hf_append_text(&p->pools, "%s%s", p->pools ? ", " : "", pool);
+	p->pool_count++;
 }
 
 static void prepend_pools(struct hf_problem *p)
 {
+	const uint32_t more = p->pool_count > POOL_NAMES_MAX ? p->pool_count - POOL_NAMES_MAX : 0;
+	const char *end = p->pools;
 	char *text = NULL;
 
 	if (!p->pools)
 		return;
-	hf_append_text(&text, "pool%s %s: %s", strchr(p->pools, ',') ? "s" : "", p->pools, p->text);
+	for (uint32_t i = more; i < p->pool_count; i++)
+		end = strchrnul(end + 1, ',');
+	hf_append_text(&text, "pool%s %.*s%s: %s", p->pool_count > 1 ? "s" : "",
+		       (int)(end - p->pools), p->pools, more ? HF_FORMAT(" and %u more", more) : "",
+		       p->text);
 	free(p->text);
 	p->text = text;
 }
@@ -146,6 +167,7 @@ void hf_problems_free(struct hf_problems *problems)
 		free(problems->list[i].pools);
 		free(problems->list[i].services);
 	}
+	tdestroy(problems->by_text, free);
 	free(problems->list);
 	*problems = (struct hf_problems){ .count = 0 };
 }
@@ -218,6 +240,8 @@ void hf_problems_sort(struct hf_problems *problems)
 	struct hf_problem *sorted = hf_allocate(problems->count, sizeof(*sorted));
 	uint32_t count = 0;
 
+	tdestroy(problems->by_text, free);
+	problems->by_text = NULL;
 	HF_EACH_IN (p, problems->list, problems->count)
 		prepend_pools(p);
 	for (int severity = HF_OUTAGE; severity <= HF_DOUBT; severity++)

@@ -21,6 +21,7 @@ struct hf_problem {
 	/* Names of the affected pools, separated by commas; hf_problems_sort() prepends them to
 	 * `text`. */
 	char *pools;
+	uint32_t pool_count;
 	/* The objects that the problem is about. NULL: none. */
 	const char *pool, *backend, *vip;
 	/* The affected services; `text` names only the first. */
@@ -38,6 +39,7 @@ const char *hf_remedy_for_unknown_key(const Holdfast__Status *status);
 struct hf_problems {
 	struct hf_problem *list;
 	uint32_t count;
+	void *by_text; /* a tree of tsearch(3), until hf_problems_sort() */
 };
 
 /* Adds a problem. If there is already one with the same text, only adds the node to it. `node` is

@@ -109,7 +109,7 @@ static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum
 {
 	struct hf_cell reason = explain_state(sum);
 	const Holdfast__BackendState *b = sum->first;
-	const bool has_verdict = b->checked && b->verdict_passed;
+	const bool has_verdict = b->verdict_passed;
 
 	hf_table_add(t, hf_cell_plain(b->pool));
 	hf_table_add(t, hf_cell_text(HF_COLOUR_BOLD, "%s", b->name));

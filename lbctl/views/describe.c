@@ -175,7 +175,7 @@ int hf_command_describe(const struct hf_context *c)
 		hf_error("can't describe a \"%s\"; use backend, service or node", c->args[0]);
 		return HF_EXIT_USAGE;
 	}
-	hf_status_collect(&status, c);
+	hf_status_collect_about(&status, c, kind, c->args[1], true);
 	subjects = hf_subjects_find(status.cluster, kind, c->args[1], &count);
 	if (count) {
 		hf_view_check_members(status.cluster);

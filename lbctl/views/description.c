@@ -75,9 +75,8 @@ static int64_t age_of_backend(const Holdfast__BackendState *b, int64_t now)
 	if (b->override &&
 	    (hf_backend_is(b, HF_USABLE_DRAINED) || hf_backend_is(b, HF_USABLE_DISABLED)))
 		return now - (int64_t)b->override->set_at;
-	return b->checked && b->verdict_passed && !hf_backend_is(b, HF_USABLE_DRAINED)
-		       ? b->verdict_s * 1000LL
-		       : NO_AGE;
+	return b->verdict_passed && !hf_backend_is(b, HF_USABLE_DRAINED) ? b->verdict_s * 1000LL
+									 : NO_AGE;
 }
 
 static void put_backend_reason(struct description *d, const Holdfast__BackendState *b)

@@ -14,6 +14,7 @@
 #include "lbctl/message.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/client/rates.h"
+#include "lbctl/views/subject_gather.h"
 #include "lbctl/views/view.h"
 #include "lbctl/client/vip_nodes.h"
 #include "lib/base/format.h"
@@ -59,12 +60,10 @@ uint64_t hf_status_outage_ms(const struct hf_status *s)
 	return longest;
 }
 
-/* Queries the nodes for `parts`, and finds their problems. `rate_parts` are fetched a second time,
- * to compute rates. */
-static void collect_status(struct hf_status *s, const struct hf_context *context,
-			   unsigned int parts, unsigned int rate_parts)
+/* Fetches `rate_parts` a second time, to compute rates, and finds the problems. */
+static void evaluate_cluster(struct hf_status *s, const struct hf_context *context,
+			     unsigned int rate_parts)
 {
-	s->cluster = hf_gather(context->instance, parts, context->node);
 	hf_gather_second_sample(context->instance, s->cluster, rate_parts);
 	hf_problems_find(&s->problems, s->cluster);
 	s->pools = hf_sum_pools(s->cluster, &s->pool_count);
@@ -76,12 +75,21 @@ void hf_status_collect(struct hf_status *s, const struct hf_context *context)
 	/* Only a terminal gets the table of overrides, since scripts parse the tables in a pipe. */
 	const unsigned int overrides = hf_screen_width() && !context->json ? HF_PART_OVERRIDES : 0;
 
-	collect_status(s, context, HF_PROBLEMS_PARTS | overrides, HF_PART_FACTS | HF_PART_BACKENDS);
+	s->cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS | overrides, context->node);
+	evaluate_cluster(s, context, HF_PART_FACTS | HF_PART_BACKENDS);
 }
 
 void hf_status_collect_problems(struct hf_status *s, const struct hf_context *context)
 {
-	collect_status(s, context, HF_PROBLEMS_PARTS, HF_PART_FACTS);
+	s->cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS, context->node);
+	evaluate_cluster(s, context, HF_PART_FACTS);
+}
+
+void hf_status_collect_about(struct hf_status *s, const struct hf_context *context,
+			     enum hf_subject_kind kind, const char *name, bool needs_problems)
+{
+	s->cluster = hf_subjects_gather(context, HF_PROBLEMS_PARTS, kind, name, needs_problems);
+	evaluate_cluster(s, context, HF_PART_FACTS);
 }
 
 void hf_status_free(struct hf_status *s)
@@ -290,7 +298,7 @@ int hf_command_status(const struct hf_context *context)
 	if (context->json)
 		hf_print_json(context, json_of_status(&s));
 	else
-		hf_status_show(stdout, &s);
+		hf_status_show(stdout, &s, context->all);
 	hf_status_free(&s);
 	return codes[s.state];
 }

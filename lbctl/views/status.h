@@ -36,13 +36,17 @@ void hf_status_collect(struct hf_status *status, const struct hf_context *contex
 /* Like hf_status_collect(), but without the pools' rates, which in a large cluster are half of the
  * work. */
 void hf_status_collect_problems(struct hf_status *status, const struct hf_context *context);
+/* Like hf_status_collect_problems(), but for these subjects only. Other problems are not reliable,
+ * and without `needs_problems` not even theirs. */
+void hf_status_collect_about(struct hf_status *status, const struct hf_context *context,
+			     enum hf_subject_kind kind, const char *name, bool needs_problems);
 void hf_status_free(struct hf_status *status);
 /* hf_status_is_outage() returns whether a problem makes clients fail. hf_status_outage_ms() returns
  * how long that has lasted (0: unknown). */
 bool hf_status_is_outage(const struct hf_status *status);
 uint64_t hf_status_outage_ms(const struct hf_status *status);
-/* Prints tables (status_view.c). */
-void hf_status_show(FILE *out, const struct hf_status *status);
+/* Prints tables (status_view.c). Long lists are summed up, unless `shows_all`. */
+void hf_status_show(FILE *out, const struct hf_status *status, bool shows_all);
 
 /* Waits out restarts of daemons: collects the status again as long as all its problems may come
  * from a daemon that exited within the last seconds. Returns at once if a daemon has been stopped

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Prints the status as tables. */
+#include <stdlib.h>
 #include <string.h>
 #include <time.h>
 
@@ -13,6 +14,12 @@
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
 #include "lib/base/text.h"
+
+/* More problems than PROBLEMS_MAX are summed up, by kind. */
+#define PROBLEMS_MAX  12
+#define KINDS_MAX     5
+#define ROWS_MAX      6 /* of the tables of pools and overrides, beside such a summary */
+#define OVERRIDES_MAX 50
 
 static struct hf_cell make_service_cell(const Holdfast__NodeFacts *f, bool loses_packets)
 {
@@ -165,6 +172,39 @@ static void show_problem(FILE *out, const struct hf_problem *p)
 		  HF_COLOUR_FAINT);
 }
 
+static bool is_same_kind(const struct hf_problem *a, const struct hf_problem *b)
+{
+	return a->code == b->code && a->severity == b->severity;
+}
+
+/* Prints the first problem of each of the worst kinds, and how many more there are. */
+static void sum_up_problems(FILE *out, const struct hf_problems *problems)
+{
+	const struct hf_problem *first[KINDS_MAX];
+	uint32_t similar[KINDS_MAX] = { 0 }, kinds = 0, others = 0;
+
+	HF_EACH_IN (p, problems->list, problems->count) {
+		uint32_t kind = 0;
+
+		while (kind < kinds && !is_same_kind(first[kind], p))
+			kind++;
+		if (kind < kinds)
+			similar[kind]++;
+		else if (kinds < KINDS_MAX)
+			first[kinds++] = p;
+		else
+			others++;
+	}
+	for (uint32_t kind = 0; kind < kinds; kind++) {
+		show_problem(out, first[kind]);
+		if (similar[kind])
+			fprintf(out, "    and %u more like this\n", similar[kind]);
+	}
+	if (others)
+		fprintf(out, "and %u other problem%s\n", others, others > 1 ? "s" : "");
+	fprintf(out, "`lbctl status --all` lists all %u problems\n", problems->count);
+}
+
 /* Prints nothing if all nodes run the same version. */
 static void show_versions(FILE *out, const struct hf_cluster *c)
 {
@@ -240,24 +280,72 @@ static void show_heading(FILE *out, const struct hf_status *s)
 	fputc('\n', out);
 }
 
-static void show_drains(FILE *out, const struct hf_cluster *c)
+static void show_drains(FILE *out, const struct hf_cluster *c, bool is_short)
 {
 	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_OVERRIDES);
+	const size_t count = first ? first->overrides->n_overrides : 0;
 
-	if (!first || !first->overrides->n_overrides)
+	if (!count)
 		return;
 	fputc('\n', out);
-	hf_overrides_show(out, first->overrides);
+	if (count > (is_short ? ROWS_MAX : OVERRIDES_MAX))
+		fprintf(out, "%zu overrides are in force; `lbctl overrides` lists them\n", count);
+	else
+		hf_overrides_show(out, first->overrides);
 }
 
-void hf_status_show(FILE *out, const struct hf_status *s)
+/* Puts the pools first of which the smallest share is usable. */
+static int compare_by_usable(const void *left, const void *right)
+{
+	const struct hf_pool_sum *a = left, *b = right;
+	const uint64_t x = (uint64_t)a->usable * b->total, y = (uint64_t)b->usable * a->total;
+
+	return x == y ? strverscmp(a->name, b->name) : x < y ? -1 : 1;
+}
+
+static void show_pools(FILE *out, const struct hf_status *s, bool is_short)
 {
 	const bool is_complete = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
-	struct hf_table *t;
+	const uint32_t rows = is_short && s->pool_count > ROWS_MAX ? ROWS_MAX - 1 : s->pool_count;
+	HF_SCOPED struct hf_pool_sum *pools = hf_allocate(s->pool_count, sizeof(*pools));
+	struct hf_table *t = HF_TABLE(pool_columns);
+	uint32_t usable = 0, total = 0;
+
+	memcpy(pools, s->pools, s->pool_count * sizeof(*pools));
+	if (rows < s->pool_count)
+		qsort(pools, s->pool_count, sizeof(*pools), compare_by_usable);
+	for (uint32_t i = 0; i < rows; i++)
+		add_pool_row(t, &pools[i], is_complete);
+	hf_table_print(t, out);
+	HF_EACH_IN (p, pools, s->pool_count) {
+		usable += p->usable;
+		total += p->total;
+	}
+	if (rows < s->pool_count)
+		fprintf(out, "and %u more pools (--all); in all, %u of %u backends are usable\n",
+			s->pool_count - rows, usable, total);
+}
+
+/* A problem of several pools counts once for each. */
+static uint32_t count_by_pool(const struct hf_problems *problems)
+{
+	uint32_t count = 0;
+
+	HF_EACH_IN (p, problems->list, problems->count)
+		count += p->pool_count ?: 1;
+	return count;
+}
+
+void hf_status_show(FILE *out, const struct hf_status *s, bool shows_all)
+{
+	const bool is_short = !shows_all && count_by_pool(&s->problems) > PROBLEMS_MAX;
 
 	show_heading(out, s);
-	HF_EACH_IN (p, s->problems.list, s->problems.count)
-		show_problem(out, p);
+	if (is_short && s->problems.count > PROBLEMS_MAX)
+		sum_up_problems(out, &s->problems);
+	else
+		HF_EACH_IN (p, s->problems.list, s->problems.count)
+			show_problem(out, p);
 	show_versions(out, s->cluster);
 	show_older_lbhosts(out, s->cluster);
 	show_large_pools(out, s);
@@ -266,9 +354,6 @@ void hf_status_show(FILE *out, const struct hf_status *s)
 	if (!s->pool_count)
 		return;
 	fputc('\n', out);
-	t = HF_TABLE(pool_columns);
-	for (uint32_t i = 0; i < s->pool_count; i++)
-		add_pool_row(t, &s->pools[i], is_complete);
-	hf_table_print(t, out);
-	show_drains(out, s->cluster);
+	show_pools(out, s, is_short);
+	show_drains(out, s->cluster, is_short);
 }

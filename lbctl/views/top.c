@@ -58,7 +58,7 @@ static void refresh(const struct hf_context *context)
 	strftime(when, sizeof(when), "%H:%M:%S", &tm);
 	fprintf(out, "%s%s, asked at %s; q: quit%s\n", hf_colour(HF_COLOUR_FAINT), when,
 		s.cluster->local_name, hf_colour(HF_COLOUR_PLAIN));
-	hf_status_show(out, &s);
+	hf_status_show(out, &s, false);
 	hf_status_free(&s);
 	fclose(out);
 	draw(text);

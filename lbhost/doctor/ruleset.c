@@ -95,46 +95,11 @@ static void add_dnat_ports(struct hf_published *published, const json_t *stateme
 		add_published_port(published, port);
 }
 
-/* Whether this match of iptables never looks at the source address. */
-static bool is_harmless_match(const json_t *xt)
-{
-	static const char *const names[] = {
-		"comment", "icmp", "icmp6", "multiport", "tcp", "udp"
-	};
-
-	for (size_t i = 0; i < sizeof(names) / sizeof(names[0]); i++)
-		if (strcmp(text_at(xt, "name"), names[i]) == 0)
-			return true;
-	return false;
-}
-
-/* Whether an expression reads the source address, or may do so: by a raw offset, a route lookup or
- * a match of iptables that nft does not translate. Recursion is limited by the JSON parser. */
-static bool may_read_source(json_t *expression)
-{
-	const char *text = json_string_value(expression), *key;
-	const json_t *xt = json_object_get(expression, "xt");
-	json_t *part;
-	size_t i;
-
-	if ((text && strstr(text, "saddr")) || json_object_get(expression, "offset") ||
-	    (xt && strcmp(text_at(xt, "type"), "target") != 0 && !is_harmless_match(xt)))
-		return true;
-	json_array_foreach (expression, i, part)
-		if (may_read_source(part))
-			return true;
-	json_object_foreach (expression, key, part)
-		if (may_read_source(part))
-			return true;
-	return false;
-}
-
 static void read_rule(struct hf_ruleset *r, const json_t *rule)
 {
 	json_t *statements = json_object_get(rule, "expr"), *statement;
 	size_t i;
 
-	r->depends_on_source |= may_read_source(statements);
 	json_array_foreach (statements, i, statement) {
 		if (drops_packets(statement))
 			add_dropping_chain(r, rule, text_at(rule, "chain"));
@@ -150,7 +115,6 @@ bool hf_ruleset_read(struct hf_ruleset *r, FILE *json)
 	size_t i;
 
 	r->published.count = r->dropping_count = 0;
-	r->depends_on_source = false;
 	json_array_foreach (objects, i, object) {
 		const json_t *chain = json_object_get(object, "chain");
 

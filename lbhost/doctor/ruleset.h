@@ -1,5 +1,5 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
-/* What the doctor and reports need to know of the host's nftables, which include the rules of
+/* What the doctor needs to know of the host's nftables, which include the rules of
  * iptables-nft. */
 #ifndef HF_LBHOST_RULESET_H
 #define HF_LBHOST_RULESET_H
@@ -24,8 +24,6 @@ struct hf_ruleset {
 	/* Chains that drop or reject some packets, each as "FAMILY TABLE CHAIN". */
 	char dropping_chains[HF_DROPPING_CHAINS_MAX][HF_CHAIN_TEXT];
 	uint32_t dropping_count;
-	/* Some rule may treat packets differently by their source address. */
-	bool depends_on_source;
 };
 
 /* Reads the output of `nft -j list ruleset`. Returns false if the input is something else. */

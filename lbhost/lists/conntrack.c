@@ -13,6 +13,7 @@
 #define TIMEOUTS "/proc/sys/net/netfilter/nf_conntrack_tcp_timeout_"
 
 struct conntrack_dump {
+	uint8_t protocol;
 	hf_socket_visitor visit;
 	void *context;
 	uint32_t established_s, unacknowledged_s; /* conntrack's timeouts for these TCP states */
@@ -140,7 +141,7 @@ static int parse_conntrack_entry(const struct nlmsghdr *message, void *context)
 		.idle_ms = estimate_idle_ms(dump, ct.state, remaining_s),
 	};
 
-	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != IPPROTO_TCP || !dump->visit)
+	if (read_big_endian(find_nested(ports, CTA_PROTO_NUM)) != dump->protocol || !dump->visit)
 		return MNL_CB_OK;
 	read_addresses(message, &c);
 	/* Skips entries without NAT, by the same test as hf_is_translated() in bpf/conntrack.h. */
@@ -149,9 +150,10 @@ static int parse_conntrack_entry(const struct nlmsghdr *message, void *context)
 	return dump->visit(dump->context, &c) ? MNL_CB_OK : MNL_CB_ERROR;
 }
 
-int hf_conntrack_list(hf_socket_visitor visit, void *context)
+int hf_conntrack_list(uint8_t protocol, hf_socket_visitor visit, void *context)
 {
-	struct conntrack_dump dump = { visit, context, hf_sysctl_read(TIMEOUTS "established", 0),
+	struct conntrack_dump dump = { protocol, visit, context,
+				       hf_sysctl_read(TIMEOUTS "established", 0),
 				       hf_sysctl_read(TIMEOUTS "unacknowledged", 0) };
 	char buffer[256] __attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
@@ -166,5 +168,5 @@ int hf_conntrack_list(hf_socket_visitor visit, void *context)
 
 bool hf_conntrack_is_available(void)
 {
-	return hf_conntrack_list(NULL, NULL) == 0;
+	return hf_conntrack_list(IPPROTO_TCP, NULL, NULL) == 0;
 }

@@ -10,10 +10,10 @@
  * one. It is the longest time for which such a connection waits for the client's FIN. */
 #define HF_CLOSED_IDLE_MS 60000
 
-/* Calls visit() for each TCP connection that this host's NAT forwards, closed ones included. Each
- * has the addresses and ports that its client sees, and `idle_ms`. Returns 0 or a negative
- * errno. */
-int hf_conntrack_list(hf_socket_visitor visit, void *context);
+/* Calls visit() for each TCP connection or UDP flow that this host's NAT forwards, closed ones
+ * included. Each has the addresses and ports that its client sees, and `idle_ms`. Returns 0 or a
+ * negative errno. */
+int hf_conntrack_list(uint8_t protocol, hf_socket_visitor visit, void *context);
 
 /* Whether conntrack entries can be listed. The call makes the kernel load the modules for that. */
 bool hf_conntrack_is_available(void);

@@ -198,7 +198,7 @@ static int write_nat_connections(struct socket_dump *dump)
 	int err;
 
 	hf_nat_table_start_dump(dump->nat, hf_now());
-	err = hf_conntrack_list(write_connection, dump);
+	err = hf_conntrack_list(IPPROTO_TCP, write_connection, dump);
 	if (err)
 		return err;
 	return hf_nat_table_finish_dump(dump->nat, write_list_entry, dump->out) ? 0 : -ENOMEM;

@@ -93,7 +93,7 @@ static void scan_connections(uv_work_t *work)
 	hf_census_start(&m->census, m->scan_started_at);
 	m->scan_error = hf_sockets_each_at_vips(m->host->settings, HF_STATES_OPEN, count_socket, m);
 	if (!m->scan_error && m->host->bpf->rodata->has_conntrack)
-		m->scan_error = hf_conntrack_list(count_translated, m);
+		m->scan_error = hf_conntrack_list(IPPROTO_TCP, count_translated, m);
 }
 
 static void on_connections_scanned(uv_work_t *work, int status)

@@ -61,7 +61,7 @@ void hf_baseline_add_answer(struct hf_baseline *b, uint64_t client, int64_t late
 	update_average(&b->recent_ms, latency_ms, MIN(b->answers, AVERAGE_SAMPLES / 2));
 	if (!is_learnt(&b->unanswered))
 		update_average(&b->usual_ms, latency_ms, b->answers);
-	else if (passed_s)
+	else if (passed_s && b->unanswered.usual_length < 1) /* overload never becomes usual */
 		update_average(&b->usual_ms, b->recent_ms, (float)USUAL_S / passed_s);
 	end_run(&b->unanswered, now);
 	if (b->last_client && client != b->last_client)

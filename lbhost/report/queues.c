@@ -2,12 +2,15 @@
 #include "lbhost/report/queues.h"
 
 #include <glob.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 #include <sys/stat.h>
 
-#include "lbhost/lists/sockets.h"
+#include "lbhost/lists/conntrack.h"
 #include "lbhost/vips.h"
+#include "lib/base/cleanup.h"
+#include "lib/kernel/ipv4_setting.h"
 
 #define UNREAD_MS 3000
 /* How long a nonzero count of half-open connections stays in the report. Those of health checks
@@ -15,6 +18,7 @@
 #define HALF_OPEN_MS 15000
 #define SENT_MS	     2500
 
+#define CONNTRACK_COUNT "/proc/sys/net/netfilter/nf_conntrack_count"
 /* A glob for the cgroups of systemd's services. Instances of a template unit are one level deeper,
  * in a slice of their own. */
 #define SERVICES "/sys/fs/cgroup/system.slice/{,*.slice/}*.service"
@@ -161,10 +165,60 @@ static bool count_connection(void *context, const struct hf_socket *socket)
 	return true;
 }
 
+static bool mark_translated(void *context, const struct hf_socket *flow)
+{
+	struct hf_queues *queues = context;
+	const struct hf_report_key key = {
+		flow->local, hf_host_vip_port(queues->settings, &flow->local, flow->port),
+		IPPROTO_UDP
+	};
+	const int i = hf_results_find(queues->key, &key);
+
+	if (i >= 0)
+		queues->service[i].is_translated = true;
+	return true;
+}
+
+/* Returns the sum of the counters NoPorts of IPv4 and IPv6. */
+static uint64_t count_refused_datagrams(void)
+{
+	static const char *const files[] = { "/proc/net/snmp", "/proc/net/snmp6" };
+	static const char *const prefixes[] = { "Udp: ", "Udp6NoPorts" };
+	uint64_t sum = 0;
+
+	for (int is_ipv6 = 0; is_ipv6 < 2; is_ipv6++) {
+		HF_AUTO_FCLOSE FILE *file = fopen(files[is_ipv6], "re");
+		char line[1024], *number = line + strlen(prefixes[is_ipv6]);
+
+		while (file && fgets(line, sizeof(line), file))
+			/* For IPv4 it is the second column. The line with the names adds 0. */
+			if (strncmp(line, prefixes[is_ipv6], number - line) == 0)
+				sum += strtoull(is_ipv6 ? number : strchrnul(number, ' '), NULL,
+						10);
+	}
+	return sum;
+}
+
+static void read_datagrams(struct hf_queues *queues)
+{
+	const struct hf_host_settings *s = queues->settings;
+	const uint64_t refused = count_refused_datagrams();
+
+	/* With these options, sockets are elsewhere. */
+	queues->has_refused = queues->lacks_udp_socket && queues->refused_datagrams != UINT64_MAX &&
+			      refused > queues->refused_datagrams && !s->namespace_count &&
+			      !s->vips_are_translated;
+	queues->refused_datagrams = refused;
+	if (queues->lacks_udp_socket && hf_sysctl_read(CONNTRACK_COUNT, 0) &&
+	    hf_conntrack_list(IPPROTO_UDP, mark_translated, queues) < 0)
+		queues->has_refused = false;
+}
+
 void hf_queues_read(struct hf_queues *queues)
 {
 	memset(queues->service, 0, sizeof(queues->service));
 	hf_sockets_each_at_vips(queues->settings, HF_STATES_OPEN, count_connection, queues);
+	read_datagrams(queues);
 }
 
 void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results, struct hf_ms now)
@@ -177,6 +231,9 @@ void hf_queues_apply(const struct hf_queues *queues, struct hf_results *results,
 			continue;
 		hf_results_set_connections(s, queues->service[i].unread, queues->service[i].served,
 					   now);
+		if (queues->key[i].protocol == IPPROTO_UDP)
+			hf_results_set_datagrams(s, queues->service[i].is_translated,
+						 queues->has_refused, now);
 		if (queues->service[i].half_open)
 			s->half_open_at = now;
 		if (queues->service[i].half_open || now.ms - s->half_open_at.ms > HALF_OPEN_MS)

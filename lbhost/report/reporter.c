@@ -9,7 +9,6 @@
 #include "lbhost/doctor/examine.h"
 #include "lbhost/dataplane/programs.h"
 #include "lbhost/leave.h"
-#include "lbhost/report/firewall.h"
 #include "lbhost/report/queues.h"
 #include "lib/daemon/preflight.h"
 #include "lib/kernel/next_hop.h"
@@ -20,6 +19,7 @@
 #define PROXY_DOWN_FILE HF_RUN_DIRECTORY "/kube-proxy.down"
 
 #define TICK_MS	       500
+#define LISTENERS_MS   100 /* the greatest age of what a report says of sockets */
 #define FAULT_CHECK_MS 3000
 #define OTHER_VIPS_MS  12000
 /* The pause between scans of all connections: at least QUEUES_MS, and QUEUES_SHARE times as long as
@@ -34,9 +34,8 @@ struct hf_reporter {
 	struct hf_results results;
 	struct hf_queues queues; /* owned by the worker thread while it runs */
 	struct hf_ms queues_due; /* time of the next scan of connections; HF_NEVER during one */
-	struct hf_ms queues_started_at, examined_at, other_vips_until;
+	struct hf_ms queues_started_at, listed_at, examined_at, other_vips_until;
 	uint64_t other_vips;
-	struct hf_firewall firewall;
 	struct hf_host_report report; /* must be last: it ends with a flexible array of services */
 };
 
@@ -61,6 +60,11 @@ static void on_queues_read(uv_work_t *work, int status)
 static void start_queue_scan(struct hf_reporter *r, struct hf_ms now)
 {
 	memcpy(r->queues.key, r->results.key, sizeof(r->queues.key));
+	r->queues.lacks_udp_socket = false;
+	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++)
+		r->queues.lacks_udp_socket |= r->results.key[i].protocol == IPPROTO_UDP &&
+					      r->results.service[i].report.facts & HF_NO_LISTENER &&
+					      !r->results.service[i].is_translated;
 	r->queues_due.ms = HF_NEVER;
 	r->queues_started_at = now;
 	uv_queue_work(r->tick_timer.loop, &r->work, scan_queues, on_queues_read);
@@ -90,7 +94,8 @@ static void on_report_tick(uv_timer_t *timer)
 	for (uint32_t i = 0; i < HF_RESULTS_SERVICES; i++) {
 		has_services |= r->results.key[i].vip.family;
 		is_troubled |= r->results.key[i].vip.family &&
-			       hf_service_seems_failing(&r->results.service[i].report);
+			       (hf_service_seems_failing(&r->results.service[i].report) ||
+				hf_results_has_just_closed(&r->results.service[i], now));
 	}
 	/* The data plane puts these bits into its replies to nodes' probes. They tell the nodes
 	 * that this host offers reports, and whether something is wrong. */
@@ -119,14 +124,6 @@ static uint16_t find_obstacles(const struct hf_host *host, const struct hf_servi
 	return found;
 }
 
-/* Whether a node's connection has failed at a service without clients, and only the firewall's
- * rules can show whether clients would fail, too. */
-static bool needs_firewall_rules(const struct hf_service_report *s)
-{
-	return hf_result_fails_step(s->check, HF_CONN_STEP_ACCEPT) && !(s->facts & HF_HAS_OPENED) &&
-	       !hf_service_fails_any_client(s);
-}
-
 /* Adds a service to the report, unless it is full or has the service. The service's VIP and routes
  * are checked only here, when a node asks for a report. */
 static void add_service(struct hf_reporter *r, struct hf_service_history *s)
@@ -139,9 +136,6 @@ static void add_service(struct hf_reporter *r, struct hf_service_history *s)
 				 find_obstacles(r->host, &s->report), hf_now());
 	*added = s->report;
 	r->report.count++;
-	if (needs_firewall_rules(added) &&
-	    hf_firewall_ignores_source(&r->firewall, r->tick_timer.loop, hf_now()))
-		added->facts |= HF_FIREWALL_IGNORES_SOURCE;
 }
 
 /* Adds the services that seem to fail: with `has_opened` those that have ever had a client, else
@@ -153,7 +147,8 @@ static void add_troubled(struct hf_reporter *r, bool has_opened)
 		const struct hf_service_report *s = &r->results.service[i].report;
 
 		if (r->results.key[i].vip.family && !!(s->facts & HF_HAS_OPENED) == has_opened &&
-		    hf_service_seems_failing(s))
+		    (hf_service_seems_failing(s) ||
+		     hf_results_has_just_closed(&r->results.service[i], hf_now())))
 			add_service(r, &r->results.service[i]);
 	}
 }
@@ -169,10 +164,12 @@ size_t hf_reporter_write(struct hf_reporter *r, const struct hf_report_key *requ
 	hf_results_update(&r->results, &r->host->bpf->bss->samples, now);
 	for (uint32_t i = 0; i < count; i++) {
 		has_new |= hf_results_find(r->results.key, &requested[i]) < 0;
-		hf_results_get(&r->results, &requested[i], now);
+		hf_results_get(&r->results, &requested[i], now)->is_watched = true;
 	}
-	if (has_new)
+	if (has_new || now.ms - r->listed_at.ms >= LISTENERS_MS) {
+		r->listed_at = now;
 		hf_listeners_update(&r->results, r->host->settings, now);
+	}
 	if (now.ms - r->examined_at.ms >= FAULT_CHECK_MS) {
 		r->examined_at = now;
 		r->report.fault = hf_host_find_fault(r->host->settings->instance);
@@ -194,6 +191,7 @@ struct hf_reporter *hf_reporter_start(uv_loop_t *loop, struct hf_host *host)
 		return NULL;
 	r->host = host;
 	r->queues.settings = host->settings;
+	r->queues.refused_datagrams = UINT64_MAX;
 	uv_timer_init(loop, &r->tick_timer);
 	r->tick_timer.data = r->work.data = r;
 	uv_timer_start(&r->tick_timer, on_report_tick, 0, TICK_MS);

@@ -17,6 +17,8 @@
 #define SLOWEST_MS 600000 /* how long a slow answer is remembered */
 #define SAMPLE_MS  20000  /* a connection is observed for this long at most */
 #define CHECK_MS   60000  /* how long a health check's result is reported */
+#define CLOSED_MS  10000  /* how long a closed port is signalled; nodes then go on asking */
+#define REFUSAL_MS 3000	  /* how long a refused datagram counts */
 #define QUEUED_MS  3000
 /* A reply after a TLS handshake is late after this time; many clients give up at 1 s. */
 #define STALLED_MS 900
@@ -45,8 +47,8 @@ int hf_results_find(const struct hf_report_key keys[HF_RESULTS_SERVICES],
 
 static bool is_better_victim(const struct hf_service_history *a, const struct hf_service_history *b)
 {
-	const bool a_serves = a->report.facts & HF_HAS_OPENED;
-	const bool b_serves = b->report.facts & HF_HAS_OPENED;
+	const bool a_serves = a->is_watched || a->report.facts & HF_HAS_OPENED;
+	const bool b_serves = b->is_watched || b->report.facts & HF_HAS_OPENED;
 
 	return a_serves != b_serves ? b_serves : a->sent_at.ms < b->sent_at.ms;
 }
@@ -356,8 +358,11 @@ void hf_results_set_connections(struct hf_service_history *s, uint32_t unread,
 void hf_results_set_listener(struct hf_service_history *s, bool is_listening, uint32_t queued,
 			     struct hf_ms now)
 {
+	if (!is_listening && !(s->report.facts & HF_NO_LISTENER))
+		s->closed_at = now;
 	hf_results_set_obstacles(s, HF_NO_LISTENER, is_listening ? 0 : HF_NO_LISTENER, now);
 	if (is_listening) {
+		s->is_translated = false;
 		s->report.facts |= HF_HAD_LISTENER;
 		s->listened_at = now;
 	}
@@ -366,4 +371,27 @@ void hf_results_set_listener(struct hf_service_history *s, bool is_listening, ui
 	s->queued = queued;
 	s->report.unaccepted =
 		now.ms - s->queued_since.ms >= longest_job_ms(s) ? MIN(queued, UINT16_MAX) : 0;
+}
+
+void hf_results_set_datagrams(struct hf_service_history *s, bool is_translated, bool has_refused,
+			      struct hf_ms now)
+{
+	if (!(s->report.facts & HF_NO_LISTENER))
+		return;
+	s->is_translated |= is_translated;
+	if (s->is_translated) {
+		s->report.facts = (s->report.facts & ~HF_HAD_LISTENER) | HF_HAS_OPENED;
+		s->report.check = HF_RESULT_NONE;
+	} else if (has_refused) {
+		s->closed_at = hf_service_is_closed(&s->report) ? s->closed_at : now;
+		store_check_result(s, HF_RESULT_REFUSED, now);
+	} else if (now.ms - s->checked_at.ms > REFUSAL_MS) {
+		s->report.check = HF_RESULT_NONE;
+	}
+}
+
+bool hf_results_has_just_closed(const struct hf_service_history *s, struct hf_ms now)
+{
+	return s->is_watched && hf_service_is_closed(&s->report) &&
+	       now.ms - s->closed_at.ms < CLOSED_MS;
 }

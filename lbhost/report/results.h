@@ -25,6 +25,9 @@ struct hf_service_history {
 	struct hf_ms untroubled_at; /* when the service last had no problem */
 	/* When a cause of failures, such as a missing listener or route, last disappeared. */
 	struct hf_ms repaired_at;
+	bool is_watched;	  /* a node has asked about the service */
+	bool is_translated;	  /* UDP: it has no socket here, since NAT leads elsewhere */
+	struct hf_ms closed_at;	  /* when hf_service_is_closed() last became true */
 	struct hf_ms listened_at; /* when the service last had a listener */
 	/* The service's highest recent latency, and when it occurred. */
 	struct hf_ms slowest, slowest_at;
@@ -73,6 +76,12 @@ void hf_results_set_obstacles(struct hf_service_history *service, uint16_t check
 /* Stores whether the service has a listener now, and the length of its accept queue. */
 void hf_results_set_listener(struct hf_service_history *service, bool is_listening, uint32_t queued,
 			     struct hf_ms now);
+/* Stores what becomes of datagrams for a UDP service without a socket: whether NAT forwards some,
+ * and whether the kernel has dropped any for want of a socket, at whichever port. */
+void hf_results_set_datagrams(struct hf_service_history *service, bool is_translated,
+			      bool has_refused, struct hf_ms now);
+/* Whether nodes should learn that the service's port has just closed. */
+bool hf_results_has_just_closed(const struct hf_service_history *service, struct hf_ms now);
 /* hf_results_set_connections() stores the result of a scan of the service's connections. `unread`
  * is the number whose request the service has not read. `served[i]` is the set of clients that were
  * last sent data i seconds ago. */

@@ -58,7 +58,7 @@ static int count_broken(struct outage *o)
 	o->count = 0;
 	/* Without that file the host has no NAT, and a dump would load the kernel's modules. */
 	if (access("/proc/sys/net/netfilter/nf_conntrack_count", F_OK) == 0)
-		hf_conntrack_list(count_if_broken, o);
+		hf_conntrack_list(IPPROTO_TCP, count_if_broken, o);
 	return hf_sockets_each_at_vips(o->old, HF_STATES_OPEN, count_if_broken, o);
 }
 

@@ -64,7 +64,7 @@ static void update_contacts(struct hf_announcer *a)
 void hf_announcer_tick(struct hf_announcer *a)
 {
 	if (hf_now().ms - a->contacts_updated_at.ms >=
-	    (hf_health_lacks_contact(a->deps.health) ? LACKING_CONTACTS_MS : CONTACTS_MS))
+	    (hf_health_summary(a->deps.health)->lacks_contact ? LACKING_CONTACTS_MS : CONTACTS_MS))
 		update_contacts(a);
 }
 
@@ -81,7 +81,7 @@ static bool is_path_silent_here(const struct hf_announcer_deps *deps, uint16_t i
 		return hf_uplink_is_silent(uplink);
 	/* If the check fails, the other nodes' checks normally show whose fault that is. Only a
 	 * node that has lost contact with its cluster must decide alone. */
-	if (hf_health_is_locally_up(check) || !deps->lbnode->config->cluster.seed_count ||
+	if (hf_rise_fall_is_up(&check->check) || !deps->lbnode->config->cluster.seed_count ||
 	    !hf_health_has_lost_cluster(deps->health))
 		return false;
 	/* Even then, the node blames itself only if its probes of the path are unanswered, too. */
@@ -105,7 +105,8 @@ static struct hf_lease_path get_backend_path(void *context, const struct hf_conf
 		.is_resolved = hf_forwarding_reaches(deps->forwarding, id),
 		.passes_checks = !is_checked ||
 				 !hf_health_keeps_failing_here(deps->health, target, hf_now()),
-		.is_silent = is_path_silent_here(deps, id, is_checked ? target : NULL),
+		.is_silent = is_path_silent_here(deps, id,
+						 is_checked && pool->check.type ? target : NULL),
 		.lacks_contact = hf_health_pool_contact(deps->health, pool).yields_vips,
 		.node_id = pool->has_one_active
 				   ? hf_self_checker_read(hf_shared_store(deps->shared), key)

@@ -92,11 +92,10 @@ static struct hf_balance_pool *build_core_pool(const struct hf_balancer *b,
 
 	if (!pool)
 		return NULL;
-	pool->key = hf_factor_pool_key(from->config->name);
+	pool->key = hf_name_key(from->config->name);
 	pool->metric = from->config->balance;
 	for (uint32_t i = 0; i < pool->count; i++) {
-		pool->members[i].key =
-			hf_health_key(from->config->name, from->backends[i].member.identity);
+		pool->members[i].key = from->backends[i].key;
 		pool->members[i].weight = from->backends[i].member.weight;
 		pool->members[i].reason = HF_BALANCE_MEASURING;
 	}

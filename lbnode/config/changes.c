@@ -527,7 +527,7 @@ void hf_changes_tick(struct hf_changes *c)
 	if (now.ms - c->activity_polled_at.ms >= POLL_MS)
 		poll_activity(c, now);
 	update_peers(c, now);
-	hf_messages_report_lost_override(hf_health_last_conflict(c->deps.health),
+	hf_messages_report_lost_override(&hf_health_summary(c->deps.health)->conflict,
 					 &c->lost_decision);
 	/* Clear the marker once all state files, including the journal, are on disk. */
 	if (c->file_marker && !c->is_busy && hf_state_write_status(hf_state_last_seq()) == 0)

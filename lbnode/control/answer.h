@@ -5,6 +5,8 @@
 #ifndef HF_LBNODE_ANSWER_H
 #define HF_LBNODE_ANSWER_H
 
+#include <string.h>
+
 #include "lib/socket/server.h"
 #include "proto/control.pb-c.h"
 
@@ -14,5 +16,14 @@
 	((const ProtobufCMessage *)&(Holdfast__FromNode){                  \
 		PROTOBUF_C_MESSAGE_INIT(&holdfast__from_node__descriptor), \
 		.body_case = HOLDFAST__FROM_NODE__BODY_##NAME, .field = (body) })
+
+/* Whether a request's list of pools selects this one. An empty list selects all. */
+static inline bool hf_answer_includes_pool(char *const *pools, size_t count, const char *name)
+{
+	for (size_t i = 0; i < count; i++)
+		if (strcmp(pools[i], name) == 0)
+			return true;
+	return !count;
+}
 
 #endif

@@ -14,6 +14,7 @@
 #include "lbnode/control/backend_answers.h"
 
 #include <math.h>
+#include <sys/param.h>
 
 #include "lbnode/balance/balancer.h"
 #include "lbnode/config/changes.h"
@@ -33,7 +34,8 @@
 #include "lbnode/plan/planner.h"
 #include "lib/base/time.h"
 
-#define PAGE_ENTRIES 100 /* backends in a reply; far below the message size limit */
+#define PAGE_ENTRIES	     1000 /* backends in a reply, at most */
+#define PAGE_ENTRIES_DEFAULT 100
 
 /* Storage for one page, static because it is too large for the stack. The reply has two lists of
  * pointers into `states`: `current` for the backends that are in their pools, and `removed` for
@@ -88,16 +90,17 @@ static void fill_health_check(const struct hf_backend_answers_deps *deps,
 			      const struct hf_evidence *evidence, uint32_t row)
 {
 	Holdfast__BackendState *to = &page.states[row];
-	const struct hf_health_target *target = hf_health_find_target(
-		deps->health, hf_health_key(pool->name, backend->member.identity));
+	const struct hf_health_target *target = hf_health_find_target(deps->health, backend->key);
 	struct hf_stamp stamp = hf_shared_stamp(deps->shared, hf_now());
 
-	to->checked = target != NULL;
-	to->tunnelled = target && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
+	to->checked = target && pool->check.type;
+	to->tunnelled = to->checked && pool->check.through == HF_CONFIG_THROUGH_TUNNEL;
 	if (!target)
 		return;
-	to->verification = fill_verification(target, row);
-	to->verification->is_other_node = hf_evidence_is_other_node(evidence);
+	if (to->checked) {
+		to->verification = fill_verification(target, row);
+		to->verification->is_other_node = hf_evidence_is_other_node(evidence);
+	}
 	to->awaits_check = hf_backend_awaits_check(backend) || target->pending.reason;
 	to->verdict_up = hf_verdict_is_up(&backend->verdict);
 	/* `verdict_passed` means that a verdict was ever issued. Each verdict raises the
@@ -113,7 +116,7 @@ static void fill_health_check(const struct hf_backend_answers_deps *deps,
 	 * failure. */
 	if (!to->verdict_up && !backend->has_other_role) {
 		hf_diagnosis_explain(&page.causes[row],
-				     target->is_checked_here && !hf_health_is_locally_up(target)
+				     target->is_checked_here && !hf_rise_fall_is_up(&target->check)
 					     ? &target->cause
 					     : &backend->verdict.cause,
 				     NULL, pool, evidence);
@@ -131,7 +134,7 @@ static void fill_health_check(const struct hf_backend_answers_deps *deps,
 	if (target->check.failures) {
 		hf_diagnosis_explain(&page.own_causes[row], &target->cause, NULL, pool, evidence);
 		to->check_cause = page.own_causes[row].text;
-		if (!to->remedy[0] && !hf_health_is_locally_up(target))
+		if (!to->remedy[0] && !hf_rise_fall_is_up(&target->check))
 			to->remedy = page.own_causes[row].remedy;
 	}
 	to->failed_checks = target->check.failures;
@@ -151,9 +154,12 @@ static void fill_passive_health(const struct hf_flows *flows, const struct hf_co
 
 	/* The sums cover the last two counting intervals. The data plane tracks answers only for
 	 * connections with a pin (flow table entry), so the answers of the others are estimated. */
-	to->begun = stats->last_two.begun + stats->last_two.unpinned;
-	to->answered = stats->last_two.answered + hf_answer_rate_estimate(stats, &stats->last_two);
-	to->unanswered = flows->sweeper.last.unanswered[id];
+	if (evidence->pool_connections.begun) {
+		to->begun = stats->last_two.begun + stats->last_two.unpinned;
+		to->answered =
+			stats->last_two.answered + hf_answer_rate_estimate(stats, &stats->last_two);
+		to->unanswered = flows->sweeper.last.unanswered[id];
+	}
 	/* A backend without weight gets no new clients, so a finding would not matter. */
 	if (!finding.harm || !to->weight)
 		return;
@@ -186,10 +192,14 @@ static void fill_penalty(const struct hf_backend_answers_deps *deps,
 	to->cause = page.causes[row].text;
 	to->remedy = page.causes[row].remedy;
 	to->weight = penalties.weight;
+	if (penalties.keeps_clients) {
+		to->mute = true;
+		to->finding = to->cause;
+	}
 	to->on_trial = penalty->state == HF_PENALTY_HALF_OPEN;
 	to->verdict_passed = true;
 	to->verdict_s = hf_stamp_age(penalty->started_at, stamp).tenths / HF_STAMPS_PER_SECOND;
-	if (!to->on_trial)
+	if (!to->on_trial && !penalty->finding.is_port_closed)
 		to->next_try_s = hf_stamp_age(stamp, hf_penalty_next_half_open(penalty)).tenths /
 					 HF_STAMPS_PER_SECOND +
 				 1;
@@ -334,20 +344,35 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	to->override = &page.overrides[row];
 }
 
-/* Adds the pool's backends to the page, skipping those before index `start`. *index counts the
- * backends of all pools. */
-static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf_plan_pool *pool,
-		     uint32_t start, uint32_t *index, Holdfast__Backends *body)
+/* A request, and its progress through the backends of all pools. */
+struct selection {
+	const Holdfast__BackendsAsk *request;
+	struct hf_address address; /* request->backend, if that is an address */
+	uint32_t page_size, index;
+};
+
+static bool is_selected(const struct selection *s, const struct hf_pool_member *member)
 {
-	/* If any of the pool's backends may be on this page, prepare their evidence. */
-	if (*index + hf_plan_total_backends(pool) > start &&
-	    body->n_backends + body->n_removed < PAGE_ENTRIES)
-		hf_passive_select_pool(deps->passive, pool);
-	for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++) {
-		const uint32_t row = body->n_backends + body->n_removed;
+	return !s->request->backend[0] || strcmp(s->request->backend, member->name) == 0 ||
+	       hf_address_equal(&s->address, &member->address);
+}
+
+/* Adds the pool's selected backends to the page, as far as they fit. */
+static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf_plan_pool *pool,
+		     struct selection *s, Holdfast__Backends *body)
+{
+	const Holdfast__BackendsAsk *request = s->request;
+	const uint32_t first = s->index, first_row = body->n_backends + body->n_removed;
+
+	s->index += hf_plan_total_backends(pool);
+	if (!hf_answer_includes_pool(request->pools, request->n_pools, pool->config->name))
+		return;
+	for (uint32_t at = MAX(first, request->from);
+	     at < s->index && body->n_backends + body->n_removed < s->page_size; at++) {
+		const uint32_t row = body->n_backends + body->n_removed, i = at - first;
 		const struct hf_backend_status *backend = &pool->backends[i];
 
-		if ((*index)++ < start || row == PAGE_ENTRIES)
+		if (!is_selected(s, &backend->member))
 			continue;
 		/* Removed backends follow the current ones. They are shown while they have flows or
 		 * serve as fallbacks. */
@@ -358,25 +383,32 @@ static void add_pool(const struct hf_backend_answers_deps *deps, const struct hf
 			page.removed[body->n_removed++] = &page.states[row];
 		else
 			continue;
+		if (row == first_row)
+			hf_passive_select_pool(deps->passive, pool);
 		fill_backend(deps, pool, backend, row);
-		body->next = *index;
+		body->next = at + 1;
 	}
 }
 
-bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t start,
-			struct hf_connection *to)
+bool hf_answer_backends(const struct hf_backend_answers_deps *deps,
+			const Holdfast__BackendsAsk *request, struct hf_connection *to)
 {
 	Holdfast__Backends body = HOLDFAST__BACKENDS__INIT;
-	const struct hf_health_counters *counters = hf_health_counters(deps->health);
+	const struct hf_health_summary *counters = hf_health_summary(deps->health);
 	const struct hf_plan *plan = hf_planner_plan(deps->planner);
-	uint32_t index = 0;
+	struct selection selection = {
+		.request = request,
+		.page_size = MIN(request->page_size ?: PAGE_ENTRIES_DEFAULT, PAGE_ENTRIES),
+	};
 
+	if (hf_address_parse(request->backend, &selection.address) < 0)
+		selection.address.family = 0;
 	for (uint32_t i = 0; i < plan->config->pool_count; i++)
-		add_pool(deps, &plan->pools[i], start, &index, &body);
+		add_pool(deps, &plan->pools[i], &selection, &body);
 	body.backends = page.current;
 	body.removed = page.removed;
 	/* `next` is the index at which the next page starts, or 0 after the last page. */
-	if (body.n_backends + body.n_removed < PAGE_ENTRIES || body.next == index)
+	if (body.n_backends + body.n_removed < selection.page_size || body.next == selection.index)
 		body.next = 0;
 	body.probes = counters->probes;
 	body.failures = counters->failures;

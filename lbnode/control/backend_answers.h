@@ -21,9 +21,9 @@ struct hf_backend_answers_deps {
 	const struct hf_balancer *balancer;
 };
 
-/* Replies with one page of the backends of all pools, beginning at index `start`. Returns false if
- * the reply can't be sent; the caller must then close the connection. */
-bool hf_answer_backends(const struct hf_backend_answers_deps *deps, uint32_t start,
-			struct hf_connection *to);
+/* Replies with one page of the requested backends. Returns false if the reply can't be sent; the
+ * caller must then close the connection. */
+bool hf_answer_backends(const struct hf_backend_answers_deps *deps,
+			const Holdfast__BackendsAsk *request, struct hf_connection *to);
 
 #endif

@@ -80,11 +80,11 @@ static bool dispatch_command(void *context, struct hf_connection *from, const Pr
 						deps->check_runner->health, deps->shared,
 						message->overrides->from, from);
 	case HOLDFAST__TO_NODE__BODY_BACKENDS:
-		return hf_answer_backends(&deps->backends, message->backends->from, from);
+		return hf_answer_backends(&deps->backends, message->backends, from);
 	case HOLDFAST__TO_NODE__BODY_FACTS:
 		return hf_answer_node_status(&deps->node_status, from);
 	case HOLDFAST__TO_NODE__BODY_SERVICES:
-		return hf_answer_services(&deps->services, message->services->from, from);
+		return hf_answer_services(&deps->services, message->services, from);
 	case HOLDFAST__TO_NODE__BODY_WRITTEN:
 		return hf_answer_config_text(deps->changes, deps->lbnode, message->written, from);
 	case HOLDFAST__TO_NODE__BODY_HISTORY:

@@ -20,9 +20,8 @@
 #include "lbnode/lbnode.h"
 #include "lbnode/persist/saved_config.h"
 #include "lib/config/masked_text.h"
-#include "lib/socket/seqpacket.h"
 
-#define TEXT_MAX (HF_PACKET_MAX - 4096) /* bytes; the rest is for the message's other fields */
+#define TEXT_MAX 60000 /* bytes in a page */
 
 /* Storage for one line of the history in the reply. */
 struct packed_entry {

@@ -20,7 +20,7 @@
 #include "lbnode/control/display_names.h"
 #include "lbnode/control/scratch.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/setup.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/passive/passive.h"
 #include "lbnode/plan/planner.h"
 #include "lbnode/reach/vip_probes.h"
@@ -40,22 +40,23 @@ static void on_session_timeout(uv_timer_t *timer)
 
 	close_connections(manual);
 	manual->session_id = 0;
-	hf_health_setup_release_tunnel(manual->deps.health_setup);
+	hf_probe_paths_release_tunnel(&manual->deps.check_runner->paths);
 }
 
-/* Starts a test connection to each of the pool's backends from index `from` on, at most
+/* Starts a test connection to each of the pool's backends from index `request->from` on, at most
  * HF_MANUAL_CONNECTIONS_MAX. */
 static void connect_backends(struct hf_manual_probe *manual, const struct hf_plan_pool *pool,
-			     uint32_t from, const struct hf_probe_destination *target)
+			     const Holdfast__ProbeAsk *request,
+			     const struct hf_probe_destination *target)
 {
-	for (uint32_t i = from;
+	for (uint32_t i = request->from;
 	     i < pool->backend_count && manual->backend_count < HF_MANUAL_CONNECTIONS_MAX; i++) {
 		const struct hf_pool_member *member = &pool->backends[i].member;
 
 		manual->backend[manual->backend_count] = (struct hf_manual_probe_backend){
 			member->identity,
-			hf_test_connection_open(manual->deps.health_setup, manual->backend_count,
-						member, target),
+			hf_test_connection_open(manual->deps.check_runner, manual->backend_count,
+						member, target, request->knock),
 		};
 		manual->backend_count++;
 	}
@@ -76,7 +77,7 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 	/* Attach the BPF programs that steer test connections. They stay until the session times
 	 * out. */
 	if (!manual->session_id)
-		hf_health_setup_acquire_tunnel(manual->deps.health_setup);
+		hf_probe_paths_acquire_tunnel(&manual->deps.check_runner->paths);
 	manual->session_id = request->session;
 	manual->probed_router_mask = 0;
 	/* Routers are probed with the first page only. A control probe is addressed to this node
@@ -90,7 +91,7 @@ static void begin_session(struct hf_manual_probe *manual, const Holdfast__ProbeA
 			(uint32_t)hf_vip_probes_send(vip_probes, target, &payload)
 			<< payload.router;
 	}
-	connect_backends(manual, pool, request->from, target);
+	connect_backends(manual, pool, request, target);
 	uv_timer_start(&manual->session_timer, on_session_timeout, SESSION_TIMEOUT_MS, 0);
 }
 

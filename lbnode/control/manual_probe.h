@@ -23,7 +23,7 @@ struct hf_manual_probe_deps {
 	struct hf_vip_probes *vip_probes;
 	struct hf_passive *passive;
 	/* Owns the BPF programs that steer a test connection through the tunnel to its backend. */
-	struct hf_health_setup *health_setup;
+	struct hf_check_runner *check_runner;
 };
 
 /* The current session, that is, one run of `lbctl probe`. The fields are private to

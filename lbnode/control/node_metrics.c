@@ -108,8 +108,8 @@ struct backend_ref {
 /* Returns this node's health check of the backend, or NULL if this node does not check it. */
 static const struct hf_health_target *find_own_check(const struct backend_ref *ref)
 {
-	const struct hf_health_target *check = hf_health_find_target(
-		ref->deps->health, hf_health_key(ref->pool->name, ref->backend->member.identity));
+	const struct hf_health_target *check =
+		hf_health_find_target(ref->deps->health, ref->backend->key);
 
 	return check && check->is_checked_here ? check : NULL;
 }
@@ -165,7 +165,7 @@ static int64_t measure_backend(const struct backend_ref *ref, enum quantity quan
 		/* Whether this node's own check disagrees with the verdict on which the nodes have
 		 * agreed. */
 		check = find_own_check(ref);
-		return check ? hf_health_is_locally_up(check) !=
+		return check ? hf_rise_fall_is_up(&check->check) !=
 				       hf_verdict_is_up(&ref->backend->verdict)
 			     : -1;
 	case OPEN_FLOWS:
@@ -188,7 +188,7 @@ static int64_t measure_backend(const struct backend_ref *ref, enum quantity quan
 		return hf_dataplane_backend_traffic(deps->dataplane, ref->id).bytes;
 	case CHECK_MS:
 		check = find_own_check(ref);
-		return check ? check->probe_duration.ms : -1;
+		return check && ref->pool->check.type ? check->probe_duration.ms : -1;
 	}
 	return -1;
 }
@@ -399,14 +399,19 @@ static void put_discovery(const struct hf_planner *planner, FILE *out)
 			pool->name, (char *)NULL);
 }
 
-static void put_health(const struct hf_health_counters *counters, uint64_t plans, FILE *out)
+static void put_health(const struct hf_health *health, uint64_t plans, FILE *out)
 {
+	const struct hf_health_summary *counters = hf_health_summary(health);
+
 	hf_metric_write(out, "holdfast_checks_total", HF_METRIC_COUNTER,
 			"health checks that this node ran", counters->probes);
 	hf_metric_write(out, "holdfast_checks_failed_total", HF_METRIC_COUNTER,
 			"health checks that failed", counters->failures);
 	hf_metric_write(out, "holdfast_checks_unable_total", HF_METRIC_COUNTER,
 			"health checks that this node could not start; bad", counters->not_run);
+	hf_metric_write(out, "holdfast_checks_overdue", HF_METRIC_GAUGE,
+			"backends that this node fails to check at their interval; bad",
+			counters->overdue);
 	hf_metric_write(out, "holdfast_verdicts_total", HF_METRIC_COUNTER,
 			"agreed health results that this node announced to the others",
 			counters->verdicts);
@@ -491,7 +496,7 @@ static void put_all(void *context, FILE *out)
 	for (size_t i = 0; i < sizeof(backend_metrics) / sizeof(backend_metrics[0]); i++)
 		put_backends(deps, &backend_metrics[i], out);
 	hf_balance_metrics_write(out, deps->balancer, hf_planner_plan(deps->planner));
-	put_health(hf_health_counters(deps->health), hf_planner_generation(deps->planner), out);
+	put_health(deps->health, hf_planner_generation(deps->planner), out);
 	put_unused_port(deps->lbnode->config, out);
 	hf_status_export_write(&metrics->status, out);
 }

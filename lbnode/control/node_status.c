@@ -50,6 +50,9 @@
 /* A file of clients is reported if its writer takes longer than this. */
 #define SLOW_WRITER_MS 60000
 
+/* Checks are reported as overdue after this time, which a restart of the prober does not take. */
+#define OVERDUE_CHECKS_MS 4000
+
 #define SETUP_PROBLEMS_MAX 24
 #define RECENT_MS	   5000 /* time that a change needs to reach all nodes */
 #define MISSING_PEERS_MAX  64
@@ -191,7 +194,7 @@ static void fill_settings(const struct hf_node_status_deps *deps, Holdfast__Node
 	/* Other nodes may not have the same service files or overrides yet. */
 	to->has_just_learned = (deps->lbnode->config->service_file_count &&
 				is_recent(deps->reload->files_loaded_at)) ||
-			       is_recent(hf_health_last_override_time(deps->health));
+			       is_recent(hf_health_summary(deps->health)->last_override_time);
 	fill_changes(deps, to);
 	to->bgp = deps->lbnode->config->bgp.local_as != 0;
 	add_tunnel_source(&deps->lbnode->config->node.source_ipv4, to);
@@ -443,6 +446,20 @@ static void fill_lacking_contact(const struct hf_node_status_deps *deps,
 	}
 }
 
+static void fill_overdue_checks(const struct hf_health *health, Holdfast__NodeFacts *to)
+{
+	const struct hf_health_summary *summary = hf_health_summary(health);
+
+	if (summary->overdue && hf_now().ms - summary->overdue_since.ms >= OVERDUE_CHECKS_MS)
+		add_setup_problem(
+			to, HOLDFAST__PROBLEM__CHECKS_OVERDUE,
+			HF_FORMAT("health checks can't keep up: those of %u backend%s are "
+				  "overdue, so wrong answers are noticed late",
+				  summary->overdue, summary->overdue > 1 ? "s" : ""),
+			"Raise check.interval in the largest pools, unless `journalctl -u lbnode` "
+			"shows another cause.");
+}
+
 static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast__NodeFacts *to)
 {
 	const struct hf_config *config = hf_planner_plan(deps->planner)->config;
@@ -456,6 +473,7 @@ static void fill_setup_problems(const struct hf_node_status_deps *deps, Holdfast
 				  deps->own_backend->remedy);
 	fill_unannounced_vip(deps, to);
 	fill_lacking_contact(deps, config, to);
+	fill_overdue_checks(deps->health, to);
 	fill_repairs(to);
 	fill_failed_uplinks(hf_forwarding_uplinks(deps->forwarding), to);
 	for (uint32_t i = 0; i < deps->lbnode->config->service_file_count; i++)

@@ -17,7 +17,7 @@
 #include "lib/base/log.h"
 #include "lib/base/time.h"
 
-#define PAGE_ENTRIES 100 /* overrides in a reply; far below the message size limit */
+#define PAGE_ENTRIES 100 /* overrides in a reply */
 
 /* The KV entries that a request has written, and the override that it has displaced. */
 struct request_effect {
@@ -382,14 +382,16 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health
 	uint32_t index = 0;
 	uint64_t cursor = 0;
 
-	/* Count the listable overrides, and skip those of earlier pages. An override that is not
+	/* Skip the entries of earlier pages, without decoding them. An override that is not
 	 * used is overwritten by the next one. */
 	while (next_free < overrides + PAGE_ENTRIES &&
 	       (entry = hf_kv_next(hf_shared_store(shared), &cursor))) {
-		const enum listing listing = read_for_list(plan, entry, next_free);
+		const bool is_due = hf_kv_is_override(entry->key[0]) && index++ >= start;
+		const enum listing listing =
+			is_due ? read_for_list(plan, entry, next_free) : NOT_LISTED;
 		Holdfast__OverrideState *state;
 
-		if (listing == NOT_LISTED || index++ < start)
+		if (listing == NOT_LISTED)
 			continue;
 		state = HF_NEW(override_state);
 		hf_overrides_fill(plan, health, shared, next_free++, state);
@@ -398,6 +400,6 @@ bool hf_overrides_answer_list(const struct hf_plan *plan, const struct hf_health
 		else
 			HF_APPEND(&body, overrides, state);
 	}
-	body.next = next_free == overrides + PAGE_ENTRIES ? start + PAGE_ENTRIES : 0;
+	body.next = next_free == overrides + PAGE_ENTRIES ? index : 0;
 	return hf_connection_send(to, HF_ANSWER(OVERRIDES, overrides, &body)) == 0;
 }

@@ -10,11 +10,12 @@
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/plan/core/plan.h"
+#include "lbnode/passive/passive.h"
 #include "lbnode/plan/planner.h"
 #include "lbnode/reach/vip_probes.h"
 #include "lib/base/time.h"
 
-#define PAGE_ENTRIES 100 /* services in a reply; far below the message size limit */
+#define PAGE_ENTRIES 100 /* services in a reply */
 
 /* Fills in when clients' packets last arrived, and whether the service answers them. The counters
  * are updated in intervals: `last_two` covers the last two intervals, and `last_busy` is the value
@@ -107,20 +108,22 @@ static void fill_service(const struct hf_service_answers_deps *deps, uint32_t i,
 	to->pool_state = (char *)hf_pool_state_name(pool->state);
 	to->total = pool->backend_count;
 	for (uint32_t b = 0; b < to->total; b++)
-		to->usable +=
-			pool->backends[b].weight > 0 && pool->backends[b].state != HF_USABLE_DOWN;
+		to->usable += hf_passive_serves(deps->passive, &pool->backends[b], service);
 	fill_service_traffic(deps, service, to);
 	fill_vip_probes(deps->vip_probes, service, to);
 }
 
-bool hf_answer_services(const struct hf_service_answers_deps *deps, uint32_t start,
-			struct hf_connection *to)
+bool hf_answer_services(const struct hf_service_answers_deps *deps,
+			const Holdfast__ServicesAsk *request, struct hf_connection *to)
 {
 	Holdfast__Services body = HOLDFAST__SERVICES__INIT;
-	uint32_t count = hf_planner_plan(deps->planner)->config->service_count, i = start;
+	const struct hf_config *config = hf_planner_plan(deps->planner)->config;
+	uint32_t count = config->service_count, i = request->from;
 
 	for (; i < count && body.n_services < PAGE_ENTRIES; i++)
-		fill_service(deps, i, HF_APPEND(&body, services, HF_NEW(service_state)));
+		if (hf_answer_includes_pool(request->pools, request->n_pools,
+					    config->pools[config->services[i].pool].name))
+			fill_service(deps, i, HF_APPEND(&body, services, HF_NEW(service_state)));
 	body.next = i < count ? i : 0;
 	return hf_connection_send(to, HF_ANSWER(SERVICES, services, &body)) == 0;
 }

@@ -18,7 +18,7 @@
 
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/setup.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/passive/passive.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
@@ -35,9 +35,9 @@
 static void set_tunnel_needed(struct hf_service_probes *probes, bool is_needed)
 {
 	if (is_needed && !probes->holds_tunnel)
-		hf_health_setup_acquire_tunnel(probes->deps.health_setup);
+		hf_probe_paths_acquire_tunnel(&probes->deps.check_runner->paths);
 	else if (!is_needed && probes->holds_tunnel)
-		hf_health_setup_release_tunnel(probes->deps.health_setup);
+		hf_probe_paths_release_tunnel(&probes->deps.check_runner->paths);
 	probes->holds_tunnel = is_needed;
 }
 
@@ -61,8 +61,8 @@ static void open_connections(struct hf_service_probes *probes, const struct hf_p
 		/* Each open connection needs its own index in the probe tunnel. The first
 		 * HF_MANUAL_CONNECTIONS_MAX indexes belong to `lbctl probe`. */
 		probes->connection[probes->open_count] = hf_test_connection_open(
-			probes->deps.health_setup, HF_MANUAL_CONNECTIONS_MAX + probes->open_count,
-			&backend->member, &probes->target);
+			probes->deps.check_runner, HF_MANUAL_CONNECTIONS_MAX + probes->open_count,
+			&backend->member, &probes->target, false);
 		probes->identity[probes->open_count++] = backend->member.identity;
 	}
 }

@@ -16,7 +16,7 @@ struct hf_service_probes_deps {
 	const struct hf_flows *flows;
 	struct hf_passive *passive;
 	/* Owns the probe tunnel: the BPF programs that steer a test connection to its backend. */
-	struct hf_health_setup *health_setup;
+	struct hf_check_runner *check_runner;
 };
 
 /* Zero-initialize before use. The fields are private. */

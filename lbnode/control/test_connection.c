@@ -6,42 +6,55 @@
 #include "lbnode/control/test_connection.h"
 
 #include <errno.h>
+#include <netinet/tcp.h>
 #include <unistd.h>
 
 #include "lbnode/bpf/probe_types.h"
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/health/probes/probe.h"
-#include "lbnode/health/setup.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/passive/passive.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/reach/vip_probes.h"
 #include "lib/net/sockaddr.h"
 
-/* Creates a marked socket in *fd, and connects it to a placeholder address, which the tunnel's BPF
- * program replaces by the VIP. Returns 0 or a positive errno, usually EINPROGRESS. */
-static int connect_through_tunnel(const struct hf_health_setup *health_setup, uint32_t index,
-				  const struct hf_pool_member *member,
-				  const struct hf_probe_destination *target, int *fd)
+/* Makes a TCP socket delay the last step of its handshake, and makes close() send a reset. */
+static void stay_half_open(int fd)
 {
-	const uint16_t id = hf_forwarding_backend_id(health_setup->forwarding, member->identity);
+	setsockopt(fd, IPPROTO_TCP, TCP_QUICKACK, &(int){ 0 }, sizeof(int));
+	setsockopt(fd, SOL_SOCKET, SO_LINGER, &(struct linger){ .l_onoff = 1 },
+		   sizeof(struct linger));
+}
+
+/* Creates a marked socket, and connects it to a placeholder address, which the tunnel's BPF
+ * program replaces by the VIP. Returns 0 or a positive errno, usually EINPROGRESS. */
+static int connect_through_tunnel(const struct hf_check_runner *check_runner, uint32_t index,
+				  const struct hf_pool_member *member,
+				  const struct hf_probe_destination *target, bool is_knock,
+				  struct hf_test_connection *conn)
+{
+	const uint16_t id =
+		hf_forwarding_backend_id(check_runner->paths.forwarding, member->identity);
 	/* The index in the tunnel's table of targets. Count down from the top, since health checks
 	 * use the low indexes. */
 	const uint32_t tunnel_target = HF_PROBE_TARGETS - 1 - index;
 	const uint32_t mark =
-		health_setup->tunnel
-			? hf_probe_tunnel_set_target(health_setup->tunnel, tunnel_target, id,
+		check_runner->paths.tunnel
+			? hf_probe_tunnel_set_target(check_runner->paths.tunnel, tunnel_target, id,
 						     &target->address)
 			: 0;
 	struct hf_address placeholder = member->address;
 	struct sockaddr_storage to;
-	const bool is_this_machine = hf_forwarding_is_own_backend(health_setup->forwarding, id);
+	const bool is_this_machine =
+		hf_forwarding_is_own_backend(check_runner->paths.forwarding, id);
+	const int type = is_knock && target->protocol == IPPROTO_UDP ? SOCK_DGRAM : SOCK_STREAM;
 	socklen_t length;
 
 	if (!mark)
 		return EOPNOTSUPP;
-	if (!hf_forwarding_reaches(health_setup->forwarding, id))
+	if (!hf_forwarding_reaches(check_runner->paths.forwarding, id))
 		return EHOSTUNREACH;
 	/* The placeholder is the backend's own address, unless the VIP has another family. Then a
 	 * dummy address is used (RFC 7600, RFC 6666). */
@@ -53,9 +66,14 @@ static int connect_through_tunnel(const struct hf_health_setup *health_setup, ui
 	length = is_this_machine ? hf_sockaddr_set(&to, &target->address,
 						   member->port ? member->port : target->port)
 				 : hf_sockaddr_set(&to, &placeholder, target->port);
-	*fd = socket(to.ss_family, SOCK_STREAM | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
-	if (*fd < 0 || (!is_this_machine && hf_probe_mark_socket(*fd, mark) < 0) ||
-	    connect(*fd, (struct sockaddr *)&to, length) < 0)
+	conn->is_local = is_this_machine;
+	conn->socket = socket(to.ss_family, type | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (conn->socket >= 0 && is_knock)
+		stay_half_open(conn->socket);
+	if (conn->socket < 0 ||
+	    (!is_this_machine && hf_probe_mark_socket(conn->socket, mark) < 0) ||
+	    connect(conn->socket, (struct sockaddr *)&to, length) < 0 ||
+	    (type == SOCK_DGRAM && send(conn->socket, "", 0, 0) < 0))
 		return errno;
 	return 0;
 }
@@ -67,14 +85,15 @@ void hf_test_connection_close(struct hf_test_connection *conn)
 	conn->socket = -1;
 }
 
-struct hf_test_connection hf_test_connection_open(const struct hf_health_setup *health_setup,
+struct hf_test_connection hf_test_connection_open(const struct hf_check_runner *check_runner,
 						  uint32_t index,
 						  const struct hf_pool_member *member,
-						  const struct hf_probe_destination *target)
+						  const struct hf_probe_destination *target,
+						  bool is_knock)
 {
 	struct hf_test_connection conn = { .socket = -1 };
 
-	conn.error = connect_through_tunnel(health_setup, index, member, target, &conn.socket);
+	conn.error = connect_through_tunnel(check_runner, index, member, target, is_knock, &conn);
 	if (conn.error != EINPROGRESS)
 		hf_test_connection_close(&conn);
 	return conn;

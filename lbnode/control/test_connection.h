@@ -7,7 +7,7 @@
 #include "lbnode/control/core/service_probe_policy.h"
 
 struct hf_backend_status;
-struct hf_health_setup;
+struct hf_check_runner;
 struct hf_passive;
 struct hf_plan_pool;
 struct hf_pool_member;
@@ -23,15 +23,17 @@ struct hf_test_connection {
 	int socket; /* -1: the result is final */
 	/* 0: the backend has answered; EINPROGRESS: no answer yet; otherwise the error. */
 	int error;
+	bool is_local; /* the backend is this machine */
 };
 
 /* Starts a connection to `target` (a VIP and port) on the backend `member`. The caller must have
- * called hf_health_setup_acquire_tunnel(), which attaches the BPF programs that encapsulate the
- * packets. */
-struct hf_test_connection hf_test_connection_open(const struct hf_health_setup *health_setup,
+ * called hf_probe_paths_acquire_tunnel(), which attaches the BPF programs that encapsulate the
+ * packets. A knock does not complete its handshake, and is an empty datagram with UDP. */
+struct hf_test_connection hf_test_connection_open(const struct hf_check_runner *check_runner,
 						  uint32_t index,
 						  const struct hf_pool_member *member,
-						  const struct hf_probe_destination *target);
+						  const struct hf_probe_destination *target,
+						  bool is_knock);
 /* Returns the result so far. For HF_CONNECT_NOT_SENT, conn->error has the reason. */
 enum hf_connect_result hf_test_connection_poll(struct hf_test_connection *conn);
 void hf_test_connection_close(struct hf_test_connection *conn);

@@ -19,6 +19,7 @@
 
 #include "lib/config/predecessors.h"
 #include "lbnode/discovery/source.h"
+#include "lbnode/persist/state_file.h"
 
 struct hf_discovery {
 	const struct hf_config *config;
@@ -203,6 +204,7 @@ struct hf_discovery *hf_discovery_new(const struct hf_config *config,
 void hf_discovery_start(struct hf_discovery *d, uv_loop_t *loop)
 {
 	d->started = true;
+	hf_stored_lists_prune(d->config, HF_STATE_DIRECTORY, d->instance);
 	for (uint32_t i = 0; i < d->config->pool_count; i++) {
 		if (d->config->pools[i].discover.file)
 			d->sources[i].file = hf_file_source_new(&d->sources[i], loop);

@@ -74,6 +74,8 @@ void hf_file_source_read(struct hf_source *source)
 	const int err = hf_member_file_read(path, &list, reason, sizeof(reason));
 
 	read_feed_status(source);
+	if (!err)
+		source->info.state.is_operators = !hf_feed_file_is_generated(path);
 	/* The feed's upstream is empty, so the members in the file are stale. Drop them if the pool
 	 * may be empty. */
 	if (source->info.is_feed_empty && source->pool->discover.allows_empty)

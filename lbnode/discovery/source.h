@@ -59,6 +59,8 @@ void hf_source_rollback(struct hf_source *source, const char *reason);
 void hf_stored_list_save(const struct hf_source *source, const char *instance);
 /* Loads the pool's list from disk if it came from this source. */
 void hf_stored_list_load(struct hf_source *source, const char *instance);
+void hf_stored_lists_prune(const struct hf_config *config, const char *directory,
+			   const char *instance);
 
 /* file_source.c */
 /* Reads the member file now. Needs no event loop. */

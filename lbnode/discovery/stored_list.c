@@ -4,9 +4,12 @@
  * /var/lib/holdfast, and loads it after a restart. The stored file has the format of a member file.
  * Comment lines at its top name the source and give two flags (docs/internals/formats.md).
  */
+#include <glob.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/stat.h>
+#include <time.h>
 
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/discovery/source.h"
@@ -18,7 +21,12 @@
 /* holdfast-feed, which writes the member file, has last found no members, so the list is stale. */
 #define FEED_EMPTY_LINE "# empty\n"
 
-#define STATE_NAME(source) HF_FORMAT("members-%s", (source)->pool->name)
+#define STATE_PREFIX	   "members-"
+#define STATE_NAME(source) HF_FORMAT(STATE_PREFIX "%s", (source)->pool->name)
+
+/* A removed pool's list stays for a rollback, unless there are very many, and it is old. */
+#define UNUSED_LISTS_MAX 1024
+#define UNUSED_LIST_S	 (7 * 86400)
 
 const char *hf_stored_list_source_line(const struct hf_config_discover *d,
 				       char text[HF_FORMAT_SIZE])
@@ -69,4 +77,32 @@ void hf_stored_list_load(struct hf_source *source, const char *instance)
 		info->is_feed_empty = strstr(text, "\n" FEED_EMPTY_LINE);
 	}
 	free(text);
+}
+
+static bool has_pool(const struct hf_config *config, const char *name)
+{
+	for (uint32_t i = 0; i < config->pool_count; i++)
+		if (strcmp(config->pools[i].name, name) == 0)
+			return true;
+	return false;
+}
+
+void hf_stored_lists_prune(const struct hf_config *config, const char *directory,
+			   const char *instance)
+{
+	const char *pattern = HF_FORMAT("%s/%s." STATE_PREFIX "*", directory, instance);
+	struct stat status;
+	glob_t all;
+
+	if (glob(pattern, GLOB_NOSORT, NULL, &all) != 0)
+		return;
+	for (size_t i = 0; all.gl_pathc > config->pool_count + UNUSED_LISTS_MAX && i < all.gl_pathc;
+	     i++) {
+		const char *pool = all.gl_pathv[i] + strlen(pattern) - 1;
+
+		if (stat(all.gl_pathv[i], &status) == 0 &&
+		    time(NULL) - status.st_mtime > UNUSED_LIST_S && !has_pool(config, pool))
+			hf_state_remove(instance, HF_FORMAT(STATE_PREFIX "%s", pool));
+	}
+	globfree(&all);
 }

@@ -22,7 +22,7 @@
 /* A KV entry is renewed when half of its lifetime is left. */
 #define ENTRY_LIFETIME_MS 120000
 
-/* A backend is published only while the KV store has fewer entries than this. Real drains may use
+/* A backend is published only while the KV store has fewer drains than this. Real drains may use
  * the full limit, so they have priority. New backends come next, and then those that were there
  * before. */
 #define STORE_LIMIT_FOR_NEW	    (HF_POOL_KV_ENTRIES_MAX / 2)
@@ -51,7 +51,8 @@ static void publish_backend(const struct hf_pools *p, const struct hf_membership
 	struct hf_drain drain;
 
 	if (!hf_membership_is_in_use(member) || !p->pool[member->pool].services.count ||
-	    *published_count >= HF_PUBLISH_BATCH_MAX || hf_kv_count(kv->store) >= store_limit)
+	    *published_count >= HF_PUBLISH_BATCH_MAX ||
+	    hf_kv_count_kind(kv->store, HF_KV_DRAIN) >= store_limit)
 		return;
 	drain = hf_pools_describe_member(p, member);
 	drain.still_serves = true;

@@ -15,9 +15,8 @@
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/homes/core/homes.h"
 
-/* Entries about pools are added only while the store has fewer entries than this. The rest is
- * reserved for health verdicts and operators' overrides. */
-#define HF_POOL_KV_ENTRIES_MAX (HF_KV_ENTRIES_MAX / 4)
+/* Limits the entries of the kind HF_KV_DRAIN, which every node scans once a second. */
+#define HF_POOL_KV_ENTRIES_MAX 16384
 
 /* table_digests.c */
 

@@ -52,7 +52,7 @@ bool hf_publish_drain(const struct hf_drain *drain, struct hf_ms until,
 
 	hf_drain_key(drain, key);
 	if (!drain->pool_hash || stamps_left <= 0 ||
-	    hf_kv_count(kv->store) >= HF_POOL_KV_ENTRIES_MAX ||
+	    hf_kv_count_kind(kv->store, HF_KV_DRAIN) >= HF_POOL_KV_ENTRIES_MAX ||
 	    is_already_published(hf_kv_find(kv->store, key, sizeof(key)), drain, entry.expires, kv))
 		return false;
 	entry.body_length = hf_drain_encode(drain, body);

@@ -138,8 +138,7 @@ static void publish_udp_slots(const struct installed_pool *pool, const struct hf
 
 	for (size_t i = 0; i < sizeof(found); i++)
 		found.byte[i] |= pool->udp.found_before.byte[i];
-	if (needs_publishing(&found, published, kv->stamp) &&
-	    (published || hf_kv_count(kv->store) < 2 * HF_POOL_KV_ENTRIES_MAX))
+	if (needs_publishing(&found, published, kv->stamp))
 		kv->publish(kv->context, entry, kv->now);
 }
 

@@ -1,21 +1,15 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * Connects the health check logic (core/health.h), which does no I/O, to the event loop and to the
- * prober, which does the I/O. A **target** is a checked backend, and a **probe** is a single check
- * of it. Running probes are in an array, indexed by probe ID; ID 0 means none.
- *
- * A check goes either to the backend's own address, or to the VIP through the backend's tunnel, as
- * clients' packets do. In the second case the probe's socket gets a mark, by which a BPF program
- * redirects its packets into the tunnel. lbhost is the agent on a backend that terminates the
- * tunnel.
- */
+/* Running probes are in an array, indexed by probe ID; ID 0 means none. */
 #include "lbnode/health/runner.h"
 
 #include <errno.h>
 #include <sodium.h>
 #include <stdlib.h>
+#include <sys/param.h>
 
-#include "lbnode/health/core/failure.h"
+#include "lbnode/dataplane/probe_tunnel.h"
+#include "lbnode/forwarding/forwarding.h"
+#include "lbnode/lbnode.h"
 #include "lib/base/step.h"
 #include "lib/base/time.h"
 
@@ -41,89 +35,6 @@ static void on_probe_result(void *context, bool passed, const struct hf_cause *c
 	hf_check_runner_reschedule(runner);
 }
 
-/* Returns the address that a tunnelled probe's socket connects to. The packets are redirected into
- * the tunnel and never reach that address, but it needs a route. It is the backend's own address if
- * `backend` is set and has the VIP's family. Otherwise it is a reserved address that no host has
- * (RFC 7600, RFC 6666). */
-static struct hf_address select_connect_address(const struct hf_address *backend,
-						const struct hf_address *vip)
-{
-	struct hf_address unassigned = { .family = vip->family };
-
-	if (backend && backend->family == vip->family)
-		return *backend;
-	hf_address_parse(vip->family == 4 ? "192.0.0.8" : "100::1", &unassigned);
-	return unassigned;
-}
-
-/* If lbhost's state already shows that the check fails, sets the probe's known failure. An
- * unhealthy kube-proxy fails only a check of type lbhost, since other types test the service
- * itself. */
-static void set_known_failure(struct hf_probe_target *to, enum hf_lbhost_state lbhost)
-{
-	if (lbhost == HF_LBHOST_SILENT)
-		to->known_failure =
-			hf_cause_make(HF_CAUSE_SILENT, " from lbhost through the tunnel");
-	else if (lbhost == HF_LBHOST_PROXY_UNHEALTHY && to->check->type == HF_CONFIG_CHECK_LBHOST)
-		to->known_failure = hf_cause_make(HF_CAUSE_NO_PROXY, "");
-}
-
-/*
- * Fills in where and how to probe the target. Returns false if it can't be probed now.
- *
- * The backend may be this machine, which can't send packets through a tunnel to itself. A tunnelled
- * check then goes straight to the VIP (HF_HOST_OWN). But while the local lbhost is not ready
- * (HF_HOST_OWN_UNREADY), the check must not pass, so it goes to an address that no host has.
- */
-static bool fill_probe_target(const struct hf_check_runner *runner,
-			      const struct hf_health_target *t, struct hf_probe_target *to)
-{
-	static const struct hf_config_check tcp_check = { .type = HF_CONFIG_CHECK_TCP };
-	const struct hf_config_check *check = &t->pool->check;
-	const enum hf_checked_host host =
-		runner->callbacks.locate_backend(runner->callbacks.context, t->member);
-
-	*to = (struct hf_probe_target){
-		.check = check,
-		.pool = t->pool->name,
-		.backend = t->member->name,
-		.address = t->member->address,
-		.port = check->port,
-		.certificate =
-			runner->callbacks.find_certificate(runner->callbacks.context, t->pool),
-	};
-	/* Only the target's own machine can run its check. From here, just test that the machine is
-	 * up. */
-	if (hf_health_probes_host_only(t)) {
-		to->check = &tcp_check;
-		to->port = check->node_port;
-		return true;
-	}
-	if (check->needs_lbhost) {
-		const enum hf_lbhost_state lbhost =
-			runner->callbacks.get_lbhost_state(runner->callbacks.context, t->member);
-
-		if (lbhost == HF_LBHOST_UNKNOWN)
-			return false;
-		set_known_failure(to, lbhost);
-	}
-	if (check->through == HF_CONFIG_THROUGH_TUNNEL) {
-		to->vip = &check->vip;
-		to->address = check->vip;
-	}
-	if (check->through != HF_CONFIG_THROUGH_TUNNEL || host == HF_HOST_OWN) {
-		if (t->member->port && !check->has_own_port)
-			to->port = t->member->port;
-		return true;
-	}
-	to->address = select_connect_address(host == HF_HOST_OTHER ? &t->member->address : NULL,
-					     &check->vip);
-	to->mark = runner->callbacks.get_tunnel_mark(runner->callbacks.context,
-						     runner->last_probe_id, t->pool, t->member);
-	/* A mark of 0 means that the tunnel is not available. */
-	return to->mark;
-}
-
 /* Starts a probe of the target, and returns its ID, or 0 on failure. A probe's socket mark is
  * derived from its ID, and a closed socket may still send packets with that mark. So IDs are
  * assigned round-robin, to delay their reuse. */
@@ -139,8 +50,14 @@ static uint32_t start_probe(void *context, uint32_t target)
 		runner->last_probe_id = runner->last_probe_id % (MAX_PROBES - 1) + 1;
 		running = &runner->probes[runner->last_probe_id];
 	} while (running->probe && ++tries < MAX_PROBES);
-	if (running->probe || !fill_probe_target(runner, t, &to))
+	if (running->probe || !hf_probe_paths_find(&runner->paths, runner->last_probe_id, t, &to))
 		return 0;
+	to.key = t->key;
+	to.pool_index = t->pool_health->index;
+	to.timeout_ms = t->probe.timeout_ms;
+	to.is_urgent = t->check.state == HF_RISE_FALL_FAILING ||
+		       t->check.state == HF_RISE_FALL_RISING || t->pending.reason;
+	to.certificate = runner->deps.find_certificate(runner->deps.context, t->pool);
 	*running = (struct hf_running_probe){
 		runner, target, hf_probe_start(runner->prober, &to, on_probe_result, running)
 	};
@@ -151,33 +68,35 @@ static struct hf_probe_progress cancel_probe(void *context, uint32_t target)
 {
 	struct hf_check_runner *runner = context;
 	struct hf_running_probe *running =
-		&runner->probes[hf_health_target(runner->health, target)->probe_id];
-	const struct hf_probe_progress progress = hf_probe_cancel(running->probe);
+		&runner->probes[hf_health_target(runner->health, target)->probe.id];
+	const struct hf_probe_progress progress = hf_probe_read_progress(running->probe);
 
+	hf_probe_cancel(running->probe);
 	running->probe = NULL;
 	return progress;
 }
 
-static void forward_change(void *context)
+static bool is_probe_delayed(void *context, uint32_t target)
 {
-	struct hf_check_runner *runner = context;
+	const struct hf_check_runner *runner = context;
 
-	runner->callbacks.on_change(runner->callbacks.context);
+	return hf_probe_read_progress(
+		       runner->probes[hf_health_target(runner->health, target)->probe.id].probe)
+		.is_delayed;
 }
 
-int hf_check_runner_init(struct hf_check_runner *runner, uv_loop_t *loop,
-			 struct hf_shared_state *shared,
-			 const struct hf_check_runner_callbacks *callbacks)
+int hf_check_runner_init(struct hf_check_runner *runner, const struct hf_check_runner_deps *deps)
 {
-	static const struct hf_health_callbacks output = { start_probe, cancel_probe,
-							   forward_change };
+	const struct hf_health_callbacks output = { start_probe,	  cancel_probe,
+						    is_probe_delayed,	  runner,
+						    deps->observe_server, deps->on_change };
 	uint64_t seed;
 
 	randombytes_buf(&seed, sizeof(seed));
-	runner->callbacks = *callbacks;
-	runner->loop = loop;
-	runner->prober = hf_prober_new(loop, "/proc/self/exe");
-	runner->health = hf_health_new(shared, &output, runner, seed, hf_now());
+	runner->deps = *deps;
+	runner->paths.lbnode = deps->lbnode;
+	runner->prober = hf_prober_new(deps->lbnode->loop);
+	runner->health = hf_health_new(deps->shared, &output, deps->context, seed, hf_now());
 	runner->probes = calloc(MAX_PROBES, sizeof(*runner->probes));
 	return runner->prober && runner->health && runner->probes ? 0 : -ENOMEM;
 }
@@ -189,39 +108,66 @@ void hf_check_runner_free(struct hf_check_runner *runner)
 	free(runner->probes);
 }
 
-static void run_health_tick(void *context)
-{
-	struct hf_check_runner *runner = context;
-
-	runner->is_flushing = false;
-	hf_health_tick(runner->health, hf_now());
-	hf_check_runner_reschedule(runner);
-}
-
-/* Collects the prober's outstanding results before it runs the tick, so that no answered probe
- * times out. The prober reads answers in a separate process. If that process gets no CPU time, the
- * tick is late, and the health logic then extends the probes' timeouts. */
 static void on_tick_timer(uv_timer_t *timer)
 {
 	HF_TIMED_STEP("starting health checks");
 	struct hf_check_runner *runner = timer->data;
 
-	runner->is_flushing = true;
-	hf_prober_flush(runner->prober, run_health_tick, runner);
+	hf_health_tick(runner->health, hf_now());
+	runner->last_tick = hf_now();
+	hf_check_runner_reschedule(runner);
 }
 
 void hf_check_runner_reschedule(struct hf_check_runner *runner)
 {
-	int64_t wait = hf_health_deadline(runner->health).ms - hf_now().ms;
+	const int64_t due = MAX(hf_health_deadline(runner->health).ms,
+				runner->last_tick.ms + MIN_TICK_INTERVAL_MS);
 
-	if (runner->running && !runner->is_flushing)
-		uv_timer_start(&runner->timer, on_tick_timer,
-			       wait < MIN_TICK_INTERVAL_MS ? MIN_TICK_INTERVAL_MS : wait, 0);
+	if (!runner->running)
+		return;
+	uv_update_time(runner->timer.loop);
+	uv_timer_start(&runner->timer, on_tick_timer, MAX(due - hf_now().ms, 1), 0);
 }
 
-void hf_check_runner_start(struct hf_check_runner *runner)
+void hf_check_runner_mark_own_backends(struct hf_check_runner *runner,
+				       const struct hf_forwarding *f)
 {
-	uv_timer_init(runner->loop, &runner->timer);
+	struct hf_health *health = runner->health;
+
+	for (uint32_t i = 0; i < hf_health_target_count(health); i++) {
+		const uint64_t identity = hf_health_target(health, i)->member->identity;
+		const bool is_own_host =
+			hf_forwarding_has_own_backend(f) &&
+			hf_forwarding_is_own_backend(f, hf_forwarding_backend_id(f, identity));
+
+		hf_health_set_own_host(health, i, is_own_host, hf_now());
+	}
+	hf_check_runner_reschedule(runner);
+}
+
+void hf_check_runner_on_client_traffic(struct hf_check_runner *runner)
+{
+	hf_health_on_client_traffic(
+		runner->health, hf_forwarding_has_own_backend(runner->paths.forwarding), hf_now());
+	hf_check_runner_reschedule(runner);
+}
+
+void hf_check_runner_on_backend_answer(struct hf_check_runner *runner)
+{
+	const struct hf_ms deadline = hf_health_deadline(runner->health);
+
+	hf_health_on_backend_answer(runner->health, hf_now());
+	if (hf_health_deadline(runner->health).ms < deadline.ms)
+		hf_check_runner_reschedule(runner);
+}
+
+void hf_check_runner_start(struct hf_check_runner *runner, const struct hf_forwarding *forwarding,
+			   struct hf_dataplane *dataplane)
+{
+	runner->paths.forwarding = forwarding;
+	runner->paths.dataplane = dataplane;
+	hf_probe_paths_update_tunnel(&runner->paths);
+	uv_timer_init(runner->deps.lbnode->loop, &runner->timer);
 	runner->timer.data = runner;
 	runner->running = true;
 	hf_check_runner_reschedule(runner);
@@ -229,6 +175,8 @@ void hf_check_runner_start(struct hf_check_runner *runner)
 
 void hf_check_runner_stop(struct hf_check_runner *runner)
 {
+	hf_probe_tunnel_close(runner->paths.tunnel);
+	runner->paths.tunnel = NULL;
 	if (!runner->running)
 		return;
 	runner->running = false;
@@ -247,7 +195,7 @@ int hf_check_runner_configure(struct hf_check_runner *runner, const struct hf_al
 	/* The targets have new indexes, so update those in the running probes. A target without a
 	 * probe has ID 0, and writes to that unused entry. */
 	for (uint32_t i = 0; i < hf_health_target_count(runner->health); i++)
-		runner->probes[hf_health_target(runner->health, i)->probe_id].target = i;
+		runner->probes[hf_health_target(runner->health, i)->probe.id].target = i;
 	hf_check_runner_reschedule(runner);
 	return err;
 }

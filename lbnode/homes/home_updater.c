@@ -32,10 +32,9 @@
 #include "lib/base/log.h"
 #include "lib/base/step.h"
 
-#define PARALLEL_FETCHES    16
-#define FETCH_TIMEOUT_MS    30000
-#define REQUESTED_PROBES_MS 3000
-#define BACKENDS_PER_TICK   4096
+#define PARALLEL_FETCHES  16
+#define FETCH_TIMEOUT_MS  30000
+#define BACKENDS_PER_TICK 4096
 /* Minimum time between two updates of the gossiped digest of homes. */
 #define GOSSIP_INTERVAL_MS 500
 
@@ -64,8 +63,6 @@ struct hf_home_updater {
 	/* By backend id: the last regular probe came back, so the next one needs no spare (see
 	 * on_probe_returned()). */
 	bool has_probe_returned[HF_MAX_BACKENDS];
-	/* By backend id: until when it is probed even without a TCP service. */
-	struct hf_ms probe_until[HF_MAX_BACKENDS];
 	struct list_fetch fetch[PARALLEL_FETCHES];
 	uint64_t gossiped_digest; /* the digest of homes that syncd last got */
 	struct hf_ms gossiped_at;
@@ -217,17 +214,9 @@ static void probe_if_due(struct hf_home_updater *u, uint16_t id, struct hf_ms no
 
 	agent->is_local = hf_forwarding_is_own_backend(u->deps.forwarding, id);
 	hf_agents_set_member_state(u->agents, id, hf_backend_member_state(info));
-	/* A probe needs a VIP, but lbhost accepts any address. So use the backend's own if it has
-	 * no TCP service and must be probed anyway: it may still have connections from a pool that
-	 * it has left, it is a Kubernetes worker, whose health depends on probes, or its report is
-	 * needed. */
-	if (!vip && (agent->blocks_home_move || u->deps.lbnode->config->is_for_kubernetes ||
-		     now.ms < u->probe_until[id].ms ||
-		     (agent->return_support && info->state == HF_BACKEND_DRAINING)))
-		vip = &info->address;
-	if (!vip)
-		hf_agents_reset(u->agents, id, false, now);
-	else if (hf_agents_start_probe(u->agents, id, now) && !send_return_probe(u, id, vip))
+	/* A probe needs a VIP, but lbhost accepts any address. */
+	if (hf_agents_start_probe(u->agents, id, now) &&
+	    !send_return_probe(u, id, vip ?: &info->address))
 		hf_agents_on_probe_unsent(u->agents, id);
 	u->awaits_first_probe |= vip && hf_agents_awaits_first_probe(u->agents, id);
 	/* If the backend has stopped sending lists, pin the connections of its last one. This only
@@ -404,14 +393,8 @@ bool hf_home_updater_has_flows(const struct hf_home_updater *u, uint16_t id)
 	       hf_node_share(u->rank, u->agents->by_backend[id].unpinned);
 }
 
-void hf_home_updater_request_probes(struct hf_home_updater *u, uint16_t id)
-{
-	u->probe_until[id].ms = hf_now().ms + REQUESTED_PROBES_MS;
-}
-
 void hf_home_updater_expect_returns(struct hf_home_updater *u, uint16_t id)
 {
-	hf_home_updater_request_probes(u, id);
 	hf_agents_hurry_probe(u->agents, id, hf_now());
 }
 

@@ -55,10 +55,7 @@ uint64_t hf_home_updater_count_flows(const struct hf_home_updater *updater, uint
  * connections is not 0. */
 bool hf_home_updater_has_flows(const struct hf_home_updater *updater, uint16_t backend);
 
-/* Has the backend's lbhost probed for the next seconds. Otherwise one without a TCP service is not,
- * so that nothing is known about it. */
-void hf_home_updater_request_probes(struct hf_home_updater *updater, uint16_t backend);
-/* The same for a backend that is known to have lbhost, although it may not have answered yet. */
+/* Hurries the probes of a backend that is known to have lbhost, but may not have answered yet. */
 void hf_home_updater_expect_returns(struct hf_home_updater *updater, uint16_t backend);
 /* Returns whether it is too early to conclude that the backend has no lbhost. */
 bool hf_home_updater_is_undetermined(const struct hf_home_updater *updater, uint16_t backend);

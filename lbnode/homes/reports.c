@@ -214,6 +214,11 @@ void hf_reports_tick(struct hf_reports *r)
 	}
 }
 
+struct hf_ms hf_reports_fetched_at(const struct hf_reports *r, uint16_t backend)
+{
+	return r->host_by_id[backend] ? r->host_by_id[backend]->fetched_at : HF_MS(0);
+}
+
 int hf_reports_error(const struct hf_reports *r, uint16_t backend)
 {
 	return r->host_by_id[backend] ? r->host_by_id[backend]->error : 0;

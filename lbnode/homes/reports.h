@@ -49,6 +49,8 @@ const struct hf_host_report *hf_reports_get(const struct hf_reports *reports, ui
 /* Like hf_reports_get(), for a load report that has arrived at the time `since` or later. */
 const struct hf_load_report *hf_reports_get_load(const struct hf_reports *reports, uint16_t backend,
 						 struct hf_ms since);
+/* Returns when the last fetch ended; 0: never. */
+struct hf_ms hf_reports_fetched_at(const struct hf_reports *reports, uint16_t backend);
 /* Returns the last fetch's negative errno, or 0. */
 int hf_reports_error(const struct hf_reports *reports, uint16_t backend);
 

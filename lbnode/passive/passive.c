@@ -26,6 +26,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/homes/reports.h"
+#include "lbnode/lbnode.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/passive/core/diagnosis.h"
 #include "lbnode/plan/core/backends.h"
@@ -46,19 +47,20 @@
  * otherwise spend its time on look-ups and cache misses. */
 struct member_summary {
 	uint64_t key;
-	uint16_t id; /* valid with `has_weight` */
-	bool is_down, has_weight;
+	uint16_t id;
+	bool needs_report, has_weight, has_ports;
 };
 
 struct hf_passive {
 	struct hf_passive_deps deps;
 	struct hf_reports *reports;
 	struct hf_ms round_started;
-	bool is_round_evaluated;
+	bool is_round_evaluated, is_round_urgent;
 	/* When each member's failures were last logged, indexed by a hash of the member. Members
 	 * whose hashes collide share an element. */
 	struct hf_ms last_logged[LOGGED_MAX];
 	struct hf_penalties penalties;
+	struct hf_ports ports;
 	/* The entries for the data plane's map of penalties, collected in this round. */
 	struct hf_penalty_entry entries[HF_PENALTY_ENTRIES];
 	uint32_t entry_count;
@@ -69,6 +71,7 @@ struct hf_passive {
 	/* The pool that hf_passive_select_pool() has selected: */
 	const struct hf_plan_pool *pool;
 	struct hf_answer_rate pool_counts; /* connection counts, summed over all its backends */
+	struct hf_conn_counters service_counts; /* the same, over its services */
 	uint32_t service_count, peer_count;
 	const struct hf_config_service *services[HF_CONFIG_SERVICES_MAX];
 	/* For each of `services`, whether a client has got an answer since lbnode started. */
@@ -83,18 +86,11 @@ static uint16_t id_of_member(const struct hf_passive *passive, const struct hf_b
 	return hf_forwarding_backend_id(passive->deps.forwarding, u->member.identity);
 }
 
-static uint64_t key_of_member(const struct hf_plan_pool *pool, const struct hf_backend_status *u)
-{
-	return hf_health_key(pool->config->name, u->member.identity);
-}
-
 static bool has_penalty(const struct hf_passive *passive, const struct hf_backend_status *u)
 {
 	const struct hf_penalty *penalty;
 
-	for (uint32_t n = hf_penalties_find(&passive->penalties, key_of_member(passive->pool, u),
-					    &penalty);
-	     n; n--)
+	for (uint32_t n = hf_penalties_find(&passive->penalties, u->key, &penalty); n; n--)
 		if (hf_penalty_is_active(penalty++))
 			return true;
 	return false;
@@ -130,6 +126,10 @@ static void add_service(struct hf_passive *passive, const struct hf_config_servi
 
 	passive->has_answered[passive->service_count] =
 		forwarded && hf_arrivals_has_answered(&passive->deps.arrivals[forwarded->id]);
+	if (forwarded)
+		passive->service_counts = hf_connections_add(
+			&passive->service_counts,
+			&passive->deps.arrivals[forwarded->id].last_two.connections);
 	passive->services[passive->service_count++] = service;
 }
 
@@ -141,6 +141,7 @@ void hf_passive_select_pool(struct hf_passive *passive, const struct hf_plan_poo
 
 	passive->pool = pool;
 	passive->pool_counts = (struct hf_answer_rate){ .unpinned = 0 };
+	passive->service_counts = (struct hf_conn_counters){ .begun = 0 };
 	passive->service_count = passive->peer_count = 0;
 	for (uint32_t i = 0; i < config->service_count; i++)
 		if (&config->pools[config->services[i].pool] == pool->config)
@@ -184,7 +185,9 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 		.connections_started = counts->last_two.begun,
 		.connections_answered = counts->last_two.answered,
 		.service_has_answered = passive->has_answered,
-		.has_hidden_sockets = host->has_hidden_sockets,
+		.pool_connections = { passive->service_counts.begun,
+				      passive->service_counts.answered },
+		.report_at = hf_reports_fetched_at(passive->reports, id),
 		.is_this_machine = host->is_local,
 		.may_have_lbhost = hf_home_updater_is_undetermined(passive->deps.home_updater, id),
 	};
@@ -195,8 +198,7 @@ struct hf_evidence hf_passive_evidence(const struct hf_passive *passive,
 		if (passive->peers[i] != id)
 			e.peer[e.peer_count++] =
 				hf_reports_get(passive->reports, passive->peers[i], &ignored_error);
-	hf_penalties_limit_evidence(&passive->penalties, key_of_member(passive->pool, u), &e,
-				    stamp);
+	hf_penalties_limit_evidence(&passive->penalties, u->key, &e, stamp);
 	return e;
 }
 
@@ -213,6 +215,7 @@ static struct hf_suspect describe_suspect(const struct hf_passive *passive,
 		.evidence = hf_passive_evidence(passive, u),
 		.undrained_at = hf_override_last_ended(hf_shared_store(passive->deps.shared),
 						       pool->config->name, u->member.name),
+		.ports = hf_ports_find(&passive->ports, u->key),
 	};
 }
 
@@ -223,11 +226,40 @@ struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 	const struct hf_penalty *first;
 	struct hf_suspect suspect;
 
-	if (!hf_penalties_find(&passive->penalties, key_of_member(pool, u), &first))
+	if (!hf_penalties_find(&passive->penalties, u->key, &first))
 		return (struct hf_penalty_summary){ .weight = u->weight };
 	hf_passive_select_pool(passive, pool);
 	suspect = describe_suspect(passive, u);
 	return hf_penalties_summarise(&passive->penalties, &suspect);
+}
+
+bool hf_passive_serves(const struct hf_passive *passive, const struct hf_backend_status *u,
+		       const struct hf_config_service *service)
+{
+	return u->weight && u->state != HF_USABLE_DOWN &&
+	       !hf_penalties_cover(&passive->penalties, u->key, service);
+}
+
+/* In Kubernetes, kube-proxy serves all ports, and no socket shows that. */
+static bool has_ports(const struct hf_passive *passive, const struct hf_backend_status *u)
+{
+	return !u->member.is_unchecked && id_of_member(passive, u) != HF_NO_BACKEND &&
+	       !passive->deps.lbnode->config->is_for_kubernetes;
+}
+
+static struct member_summary summarise_member(struct hf_passive *passive,
+					      const struct hf_backend_status *u)
+{
+	const bool is_failing = hf_backend_is_unlisted(u)
+					? !hf_verdict_is_up(&u->verdict) && !u->has_stopped
+					: u->state == HF_USABLE_DOWN;
+
+	/* Its first check waits for its ports, so the next round starts at once. */
+	if (u->has_returned_from_drain)
+		passive->is_round_urgent = true;
+	return (struct member_summary){ u->key, id_of_member(passive, u),
+					is_failing || u->has_returned_from_drain, u->weight,
+					has_ports(passive, u) };
 }
 
 /* Returns false if out of memory. */
@@ -241,20 +273,22 @@ static bool update_summaries(struct hf_passive *passive, const struct hf_plan *p
 	if (passive->summaries && passive->summaries_generation == generation)
 		return true;
 	for (const struct hf_plan_pool *pool = plan->pools; pool < end; pool++)
-		count += pool->backend_count;
+		count += hf_plan_total_backends(pool);
 	free(passive->summaries);
 	summary = passive->summaries = calloc(count + 1, sizeof(*summary));
 	passive->summaries_generation = generation;
 	for (const struct hf_plan_pool *pool = plan->pools; summary && pool < end; pool++)
-		for (uint32_t i = 0; i < pool->backend_count; i++) {
-			const struct hf_backend_status *u = &pool->backends[i];
-
-			*summary++ =
-				(struct member_summary){ key_of_member(pool, u),
-							 id_of_member(passive, u),
-							 u->state == HF_USABLE_DOWN, u->weight };
-		}
+		for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++)
+			*summary++ = summarise_member(passive, &pool->backends[i]);
 	return passive->summaries;
+}
+
+static uint64_t epoch_of(const struct hf_passive *passive, uint16_t id)
+{
+	const struct hf_agent_state *host = hf_home_updater_agent(passive->deps.home_updater, id);
+
+	return (uintptr_t)hf_planner_plan(passive->deps.planner)->config ^
+	       (uint64_t)(host->return_support ? host->ticket ^ host->list_port : 0) << 32;
 }
 
 /* Whether the member's report is needed. */
@@ -271,8 +305,12 @@ static bool is_suspect(const struct hf_passive *passive, const struct hf_plan_po
 
 	/* The member is down, fails checks or has a penalty. The report explains why, even without
 	 * passive health. */
-	if (member->is_down || (t && t->is_checked_here && t->check.failures) ||
+	if (member->needs_report || (t && t->is_checked_here && t->check.failures) ||
 	    hf_penalties_find(&passive->penalties, member->key, &first))
+		return true;
+	if (member->has_ports &&
+	    (host->has_report_pending || hf_ports_are_due(&passive->ports, member->key,
+							  epoch_of(passive, member->id), hf_now())))
 		return true;
 	/* The member gets new connections, and its lbhost signals failures, or none of the recent
 	 * ones was answered. */
@@ -286,11 +324,63 @@ static void request_from_peers(const struct hf_passive *passive, const struct hf
 		hf_reports_request(passive->reports, passive->peers[i], key);
 }
 
-/* Returns the key by which reports identify the service. A range of addresses or ports is
- * represented by its first one. */
-static struct hf_report_key key_of_service(const struct hf_config_service *service)
+static void query_ports(struct hf_passive *passive, const struct hf_backend_status *u,
+			const struct hf_evidence *e)
 {
-	return (struct hf_report_key){ service->vips.address, service->port, IPPROTO_TCP };
+	const uint16_t id = id_of_member(passive, u);
+	const struct hf_member_ports *m =
+		hf_ports_query(&passive->ports, u->key, epoch_of(passive, id), e, hf_now());
+
+	for (uint32_t i = 0; m && i < m->count; i++) {
+		if (e->had_lbhost)
+			hf_reports_request(passive->reports, id, &m->port[i].key);
+		if (m->port[i].needs_probes)
+			passive->deps.probe_port(passive->deps.context, m->member_key, &u->member,
+						 &m->port[i].key);
+	}
+}
+
+void hf_passive_on_port_probe(struct hf_passive *passive, uint64_t member_key,
+			      const struct hf_report_key *key, enum hf_port_answer answer)
+{
+	hf_ports_on_probe(&passive->ports, member_key, key, answer);
+}
+
+/* A Kubernetes worker must run lbhost, while any other backend may do without. */
+static enum hf_server_state observe_lbhost(const struct hf_passive *passive,
+					   const struct hf_health_target *t, bool may_wait)
+{
+	const uint16_t id = hf_forwarding_backend_id(passive->deps.forwarding, t->member->identity);
+	const struct hf_agent_state *host = hf_home_updater_agent(passive->deps.home_updater, id);
+	const bool needs_lbhost = t->pool->check.needs_lbhost;
+	const uint32_t lost = hf_agent_lost_probes(host);
+
+	if (needs_lbhost && host->return_support)
+		return host->is_kube_proxy_down ? HF_SERVER_LACKS_PROXY : HF_SERVER_ANSWERS;
+	if (t->member->encapsulation == HF_CONFIG_DIRECT)
+		return HF_SERVER_UNKNOWN;
+	if (!host->return_support && (needs_lbhost || may_wait) &&
+	    (!id || hf_home_updater_is_undetermined(passive->deps.home_updater, id)))
+		return HF_SERVER_AWAITED;
+	if (!host->return_support)
+		return needs_lbhost || host->report_port || host->is_unreachable
+			       ? HF_SERVER_SILENT
+			       : HF_SERVER_UNKNOWN;
+	if (lost > 1 && host->is_unreachable)
+		return HF_SERVER_SILENT;
+	return lost ? HF_SERVER_AWAITED : HF_SERVER_ANSWERS;
+}
+
+struct hf_server_view hf_passive_observe_server(const struct hf_passive *passive,
+						const struct hf_health_target *t,
+						struct hf_ms since)
+{
+	const enum hf_server_state lbhost = observe_lbhost(passive, t, since.ms);
+
+	if (passive->deps.lbnode->config->is_for_kubernetes)
+		return (struct hf_server_view){ lbhost, HF_PORT_UNKNOWN };
+	return hf_ports_view(hf_ports_find(&passive->ports, t->key), lbhost, &t->pool->check,
+			     since);
 }
 
 /* Requests reports from the member and its peers. A request can name only a few services, so the
@@ -299,13 +389,14 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_b
 {
 	const struct hf_evidence e = hf_passive_evidence(passive, u);
 	const struct hf_penalty *penalty;
-	const uint32_t penalty_count =
-		hf_penalties_find(&passive->penalties, key_of_member(passive->pool, u), &penalty);
+	const uint32_t penalty_count = hf_penalties_find(&passive->penalties, u->key, &penalty);
 	const bool is_compared = u->state != HF_USABLE_DOWN;
 	const uint16_t id = id_of_member(passive, u);
 	struct hf_report_key key;
 
-	if (!e.had_lbhost)
+	if (has_ports(passive, u))
+		query_ports(passive, u, &e);
+	if (!e.had_lbhost || hf_backend_is_unlisted(u))
 		return;
 	hf_reports_request(passive->reports, id, NULL);
 	/* The services with a penalty. */
@@ -327,11 +418,8 @@ static void request_member_reports(struct hf_passive *passive, const struct hf_b
 	/* The pool's other TCP services that have a single VIP and port. */
 	for (uint32_t i = 0;
 	     is_compared && i < passive->service_count && i < HF_REPORT_REQUESTED_MAX; i++) {
-		const struct hf_config_service *service = passive->services[i];
-
-		key = key_of_service(service);
-		if (service->protocol != IPPROTO_TCP || service->port != service->last_port ||
-		    !hf_prefix_is_host(&service->vips))
+		key = hf_service_report_key(passive->services[i]);
+		if (key.protocol != IPPROTO_TCP || !hf_service_has_one_port(passive->services[i]))
 			continue;
 		hf_reports_request(passive->reports, id, &key);
 		request_from_peers(passive, &key);
@@ -363,7 +451,7 @@ enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 
 	for (uint32_t i = 0;
 	     e.had_lbhost && i < passive->service_count && i < HF_REPORT_REQUESTED_MAX; i++) {
-		const struct hf_report_key key = key_of_service(passive->services[i]);
+		const struct hf_report_key key = hf_service_report_key(passive->services[i]);
 		const struct hf_service_report *service = hf_report_find(e.report, &key);
 
 		if (passive->services[i]->protocol != IPPROTO_TCP)
@@ -417,7 +505,7 @@ static void log_failure(struct hf_passive *passive, const struct hf_backend_stat
 {
 	const struct hf_config_pool *pool = passive->pool->config;
 	const struct hf_outlier_finding finding = hf_outlier_detect(evidence);
-	struct hf_ms *logged = &passive->last_logged[key_of_member(passive->pool, u) % LOGGED_MAX];
+	struct hf_ms *logged = &passive->last_logged[u->key % LOGGED_MAX];
 	struct hf_diagnosis diagnosis;
 
 	if (finding.harm < HF_HARM_CERTAIN ||
@@ -457,7 +545,7 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 	}
 	/* Look up the service as the data plane would for a packet to that VIP and port. */
 	service = hf_service_find_by_destination(hf_pools_services(pools), key->vip.word,
-						 key->vip.family, htons(key->port), IPPROTO_TCP);
+						 key->vip.family, htons(key->port), key->protocol);
 	if (service && service->pool == pool)
 		add_penalty_entry(passive,
 				  hf_port_penalty_key(service->id, htons(key->port), backend),
@@ -466,18 +554,20 @@ static void add_penalty_entries(struct hf_passive *passive, const struct hf_pena
 
 static void evaluate_member(struct hf_passive *passive, const struct hf_backend_status *u)
 {
-	const struct hf_suspect suspect = describe_suspect(passive, u);
+	struct hf_suspect suspect = describe_suspect(passive, u);
 	const struct hf_penalty *penalty;
 
-	if (passive->pool->config->passive == HF_CONFIG_PASSIVE_OFF)
+	if (!has_ports(passive, u))
+		suspect.ports = NULL;
+	hf_ports_update(&passive->ports, u->key, &suspect.evidence, &suspect.pool->check);
+	if (hf_backend_is_unlisted(u))
 		return;
 	hf_penalties_evaluate(&passive->penalties, &suspect,
 			      hf_shared_stamp(passive->deps.shared, hf_now()));
-	for (uint32_t n = hf_penalties_find(&passive->penalties, key_of_member(passive->pool, u),
-					    &penalty);
-	     n; n--)
+	for (uint32_t n = hf_penalties_find(&passive->penalties, u->key, &penalty); n; n--)
 		add_penalty_entries(passive, penalty++, id_of_member(passive, u));
-	if (u->weight && u->state != HF_USABLE_DOWN && !has_penalty(passive, u))
+	if (u->weight && u->state != HF_USABLE_DOWN && !has_penalty(passive, u) &&
+	    suspect.pool->passive != HF_CONFIG_PASSIVE_OFF)
 		log_failure(passive, u, &suspect.evidence);
 }
 
@@ -487,16 +577,13 @@ static void visit_suspects(struct hf_passive *passive,
 					 const struct hf_backend_status *u))
 {
 	const struct hf_plan *plan = hf_planner_plan(passive->deps.planner);
-	const struct member_summary *summary;
+	const struct member_summary *summary = passive->summaries;
 
-	if (!update_summaries(passive, plan))
-		return;
-	summary = passive->summaries;
 	for (uint32_t n = 0; n < plan->config->pool_count; n++) {
 		const struct hf_plan_pool *pool = &plan->pools[n];
 		bool is_selected = false;
 
-		for (uint32_t i = 0; i < pool->backend_count; i++) {
+		for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++) {
 			if (!is_suspect(passive, pool, summary++))
 				continue;
 			if (!is_selected)
@@ -511,6 +598,8 @@ void hf_passive_tick(struct hf_passive *passive)
 {
 	const int64_t elapsed = hf_now().ms - passive->round_started.ms;
 
+	if (!update_summaries(passive, hf_planner_plan(passive->deps.planner)))
+		return;
 	if (!passive->is_round_evaluated && elapsed >= EVALUATE_DELAY_MS) {
 		passive->is_round_evaluated = true;
 		passive->entry_count = 0;
@@ -518,10 +607,14 @@ void hf_passive_tick(struct hf_passive *passive)
 		hf_penalties_end_round(&passive->penalties);
 		hf_penalty_map_write(passive->deps.dataplane->bpf, passive->entries,
 				     passive->entry_count);
-	} else if (elapsed >= ROUND_MS) {
-		passive->is_round_evaluated = false;
+		hf_ports_expire(&passive->ports, hf_now());
+	} else if (passive->is_round_evaluated &&
+		   (elapsed >= ROUND_MS || passive->is_round_urgent)) {
+		passive->is_round_evaluated = passive->is_round_urgent = false;
 		passive->round_started = hf_now();
+		passive->ports.budget = HF_PORTS_ROUND_MAX;
 		visit_suspects(passive, request_member_reports);
+		passive->ports.budget = 0;
 	}
 	hf_reports_tick(passive->reports);
 }
@@ -553,6 +646,7 @@ void hf_passive_delete(struct hf_passive *passive)
 	if (!passive)
 		return;
 	hf_reports_delete(passive->reports);
+	hf_ports_expire(&passive->ports, HF_MS(HF_NEVER));
 	free(passive->summaries);
 	free(passive);
 }

@@ -15,10 +15,12 @@
 #include "lbnode/passive/core/penalty.h"
 
 struct hf_passive;
+struct hf_health_target;
 struct hf_plan_pool;
 struct hf_backend_status;
 
 struct hf_passive_deps {
+	const struct hf_lbnode *lbnode;
 	const struct hf_planner *planner;
 	struct hf_forwarding *forwarding;
 	const struct hf_dataplane *dataplane;
@@ -35,6 +37,10 @@ struct hf_passive_deps {
 	const struct hf_presences *presences;
 	/* Which backends answer pings. */
 	const struct hf_path_probes *path_probes;
+	/* Sends a probe, whose result goes to hf_passive_on_port_probe(). */
+	void (*probe_port)(void *context, uint64_t member_key, const struct hf_pool_member *member,
+			   const struct hf_report_key *key);
+	void *context;
 };
 
 /* Returns NULL if out of memory. */
@@ -46,6 +52,13 @@ void hf_passive_delete(struct hf_passive *passive);
 
 /* Fetches and evaluates reports when that is due. Call it 20 times a second. */
 void hf_passive_tick(struct hf_passive *passive);
+
+void hf_passive_on_port_probe(struct hf_passive *passive, uint64_t member_key,
+			      const struct hf_report_key *key, enum hf_port_answer answer);
+/* Implements hf_health_callbacks.observe_server. */
+struct hf_server_view hf_passive_observe_server(const struct hf_passive *passive,
+						const struct hf_health_target *target,
+						struct hf_ms since);
 
 /* hf_passive_evidence() returns what is known about a member (backend) of a pool. First select that
  * pool with hf_passive_select_pool(), which gathers what its members have in common. The selection
@@ -73,6 +86,10 @@ enum hf_backend_arrivals {
  * hf_passive_select_pool(). */
 enum hf_backend_arrivals hf_passive_query_arrivals(struct hf_passive *passive,
 						   const struct hf_backend_status *member);
+
+/* Whether the member is up, and gets new flows of this service of its pool. */
+bool hf_passive_serves(const struct hf_passive *passive, const struct hf_backend_status *member,
+		       const struct hf_config_service *service);
 
 /* Summarises the member's penalties. The caller need not select the pool, but this call may replace
  * the current selection. */

@@ -34,15 +34,25 @@ static const char *name_of_copy(const char *path, char name[NAME_MAX])
 	return name;
 }
 
+static void save_if_changed(const char *instance, const char *name, const void *text, size_t length)
+{
+	size_t old_length;
+	uint8_t *old_text = hf_state_load(instance, name, &old_length);
+
+	if (!old_text || length != old_length || memcmp(text, old_text, length) != 0)
+		hf_state_save(instance, name, text, length);
+	free(old_text);
+}
+
 void hf_saved_config_update_files(const char *instance, const struct hf_config *config)
 {
 	char name[NAME_MAX];
 
 	for (uint32_t i = 0; hf_config_watched_file(config, i); i++)
 		if (config->learned.texts[i])
-			hf_state_save(instance,
-				      name_of_copy(hf_config_watched_file(config, i), name),
-				      config->learned.texts[i], config->learned.lengths[i]);
+			save_if_changed(instance,
+					name_of_copy(hf_config_watched_file(config, i), name),
+					config->learned.texts[i], config->learned.lengths[i]);
 }
 
 char *hf_saved_config_file_text(const char *instance, const char *path, size_t *length)

@@ -84,20 +84,6 @@ void hf_node_tunnels_assign(struct hf_all_members *members, struct hf_shared_sta
 	freeifaddrs(nodes.own_addresses);
 }
 
-/* Publishes in the key-value store that the member is this node, unless the store says so
- * already. */
-static void publish_own_member(struct hf_shared_state *shared, const struct hf_config_pool *pool,
-			       const struct hf_pool_member *m)
-{
-	const uint64_t key = hf_health_key(pool->name, m->identity);
-	struct hf_health_kv_buf entry;
-
-	if (hf_self_checker_read(hf_shared_store(shared), key) == hf_shared_self_id(shared))
-		return;
-	hf_self_checker_build(&entry, key);
-	hf_shared_publish(shared, entry.entry, hf_now());
-}
-
 /* Returns whether the set of members that are nodes has changed. Also publishes which members are
  * this node. */
 bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_shared_state *shared,
@@ -119,7 +105,9 @@ bool hf_node_tunnels_tick(const struct hf_all_members *members, struct hf_shared
 			if (is_in_cluster &&
 			    (m->is_tunnel_forced || pool->config->has_one_active) &&
 			    is_this_host(&nodes, m))
-				publish_own_member(shared, pool->config, m);
+				hf_self_checker_publish(
+					shared, hf_health_key(pool->config->name, m->identity),
+					hf_now());
 		}
 	}
 	freeifaddrs(nodes.own_addresses);

@@ -85,9 +85,10 @@ static void log_pool_state(const struct hf_config_pool *pool, enum hf_pool_state
 	if (old == next)
 		return;
 	if (next == HF_POOL_FAIL_OPEN)
-		hf_error("pool %s: all backends fail their checks, so all of them are used: "
-			 "examine the backends, and the check itself",
-			 pool->name);
+		hf_error(
+			"pool %s: all backends fail their checks, so those with the least evidence "
+			"against them are used: examine the backends%s",
+			pool->name, pool->check.type ? ", and the check itself" : "");
 	else if (next == HF_POOL_PANIC)
 		hf_error("pool %s: more than %u %% of its backends failed at once, so all of them "
 			 "are used: examine the backends, and the check itself; disable those that "

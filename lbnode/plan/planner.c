@@ -19,7 +19,7 @@
 #include "lbnode/discovery/core/removed.h"
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/forwarding/forwarding.h"
-#include "lbnode/health/setup.h"
+#include "lbnode/health/runner.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/persist/kv_file.h"
 #include "lbnode/plan/core/plan.h"
@@ -132,7 +132,7 @@ static int apply_members(struct hf_planner *planner, struct hf_all_members *memb
 	hf_all_members_delete(planner->members);
 	planner->members = members;
 	planner->last_planned = hf_now();
-	hf_health_setup_mark_own_backends(planner->deps.check_runner, planner->deps.forwarding);
+	hf_check_runner_mark_own_backends(planner->deps.check_runner, planner->deps.forwarding);
 	return 0;
 }
 

@@ -142,14 +142,13 @@ void hf_sync_client_publish(struct hf_sync_client *c, const struct hf_kv_entry *
 {
 	Holdfast__Notice message, *list = &message;
 
-	if (!c->status.connected || c->kv_due)
-		return;
 	hf_kv_entry_to_message(&message, entry);
-	c->kv_due = !send_kv_entries(c, &list, 1);
+	if (c->status.connected && !send_kv_entries(c, &list, 1))
+		c->kv_groups_due |= 1ULL << hf_kv_group_of_key(entry->key, entry->key_length);
 }
 
-/* Sends the whole local KV store, in batches. */
-static void publish_all(struct hf_sync_client *c)
+/* Sends a group of the local KV store, in batches. Returns false if the socket is full. */
+static bool publish_group(struct hf_sync_client *c, uint32_t group)
 {
 	Holdfast__Notice messages[HF_CLIENT_KV_BATCH], *list[HF_CLIENT_KV_BATCH];
 	const struct hf_kv_entry *entry;
@@ -157,7 +156,7 @@ static void publish_all(struct hf_sync_client *c)
 	uint32_t count = 0;
 	bool sent = true;
 
-	while (sent && (entry = hf_kv_next(c->callbacks.kv_store, &cursor))) {
+	while (sent && (entry = hf_kv_next_in_group(c->callbacks.kv_store, group, &cursor))) {
 		hf_kv_entry_to_message(&messages[count], entry);
 		list[count] = &messages[count];
 		if (++count < HF_CLIENT_KV_BATCH)
@@ -165,7 +164,13 @@ static void publish_all(struct hf_sync_client *c)
 		sent = send_kv_entries(c, list, count);
 		count = 0;
 	}
-	c->kv_due = !sent || !send_kv_entries(c, list, count);
+	return sent && (!count || send_kv_entries(c, list, count));
+}
+
+static void publish_due_groups(struct hf_sync_client *c)
+{
+	while (c->kv_groups_due && publish_group(c, __builtin_ctzll(c->kv_groups_due)))
+		c->kv_groups_due &= c->kv_groups_due - 1;
 }
 
 /* Sends everything that is queued or due. Returns false if some records must wait for the next
@@ -179,8 +184,8 @@ bool hf_sync_client_flush(struct hf_sync_client *c)
 	}
 	if (c->state_due && c->status.connected && send_hello(c, false))
 		c->state_due = false;
-	if (c->kv_due && c->status.connected)
-		publish_all(c);
+	if (c->status.connected)
+		publish_due_groups(c);
 	flush_records(c);
 	flush_queries(c);
 	return !c->record_count;
@@ -424,7 +429,8 @@ static void on_syncd_hello(void *context, const Holdfast__NodeHello *hello)
 		return;
 	}
 	hf_notice("connected to syncd: flows are shared with other nodes");
-	c->status.connected = c->kv_due = true;
+	c->status.connected = true;
+	c->kv_groups_due = UINT64_MAX;
 	c->sharing->can_export = true;
 	c->callbacks.on_connection(c->callbacks.context, true);
 }

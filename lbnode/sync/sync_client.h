@@ -79,7 +79,7 @@ struct hf_sync_client {
 	uint64_t missing_vips, homes_digest;
 	bool has_logged_mismatch; /* the error that syncd uses another protocol has been logged */
 	bool state_due; /* this node's state must be sent again, since the socket was full */
-	bool kv_due;	/* all KV entries must be sent again */
+	uint64_t kv_groups_due; /* a bit for each group of KV entries that must be sent again */
 	/* A hello must be sent again, to which syncd replies with all records. */
 	bool hello_due;
 	uint32_t credit; /* number of records that syncd can still accept */

@@ -11,34 +11,37 @@
 
 #define STUCK_MIN_CONNECTIONS 3
 #define STUCK_AFTER_S	      5
+#define REJECTING_MIN_S	      3
 #define FAILURE_WINDOW_S      16
-
-static const struct {
-	/* For each step of a connection: the results from `first` to `last` mean that the step has
-	 * failed. Results after `last` mean that the connection got past it. */
-	enum hf_conn_result first, last;
-	enum hf_conn_result pending;
-} steps[HF_CONN_STEPS] = {
-	[HF_CONN_STEP_ACCEPT] = { HF_RESULT_REFUSED, HF_RESULT_DROPPED, HF_RESULT_OPENING },
-	[HF_CONN_STEP_HANDSHAKE] = { HF_RESULT_UNCONFIRMED, HF_RESULT_UNCONFIRMED,
-				     HF_RESULT_OPENING },
-	[HF_CONN_STEP_ANSWER] = { HF_RESULT_IDLE, HF_RESULT_WAITING, HF_RESULT_PENDING },
-};
 
 bool hf_result_fails_step(enum hf_conn_result result, enum hf_conn_step step)
 {
-	return result >= steps[step].first && result <= steps[step].last;
+	if (step == HF_CONN_STEP_ACCEPT)
+		return result == HF_RESULT_REFUSED || result == HF_RESULT_DROPPED;
+	if (step == HF_CONN_STEP_HANDSHAKE)
+		return result == HF_RESULT_UNCONFIRMED;
+	return result >= HF_RESULT_IDLE && result <= HF_RESULT_WAITING;
 }
 
 void hf_step_counts_add(struct hf_step_counts *counts, const struct hf_second_stats *second,
 			enum hf_conn_step step)
 {
-	counts->pending += second->count[steps[step].pending];
-	for (enum hf_conn_result r = steps[step].first; r < HF_RESULTS; r++) {
-		if (hf_result_fails_step(r, step))
-			counts->failed += second->count[r];
-		else if (step != HF_CONN_STEP_ANSWER || r == HF_RESULT_ANSWERED)
-			counts->passed += second->count[r];
+	const uint16_t *n = second->count;
+	const uint32_t unanswered = n[HF_RESULT_IDLE] + n[HF_RESULT_CUT] + n[HF_RESULT_ABANDONED] +
+				    n[HF_RESULT_WAITING];
+	const uint32_t connected =
+		n[HF_RESULT_PENDING] + n[HF_RESULT_OPENED] + unanswered + n[HF_RESULT_ANSWERED];
+
+	counts->pending += n[step == HF_CONN_STEP_ANSWER ? HF_RESULT_PENDING : HF_RESULT_OPENING];
+	if (step == HF_CONN_STEP_ACCEPT) {
+		counts->failed += n[HF_RESULT_REFUSED] + n[HF_RESULT_DROPPED];
+		counts->passed += n[HF_RESULT_UNCONFIRMED] + connected;
+	} else if (step == HF_CONN_STEP_HANDSHAKE) {
+		counts->failed += n[HF_RESULT_UNCONFIRMED];
+		counts->passed += connected;
+	} else {
+		counts->failed += unanswered;
+		counts->passed += n[HF_RESULT_ANSWERED];
 	}
 }
 
@@ -86,10 +89,30 @@ bool hf_service_seems_failing(const struct hf_service_report *s)
 	       (s->facts & HF_TLS_STALLS && s->silent_s < FAILURE_WINDOW_S);
 }
 
+bool hf_service_is_closed(const struct hf_service_report *s)
+{
+	/* A socket that lbhost has never seen may be a container's. If it has had clients, a
+	 * firewall may be refusing only the nodes. */
+	return s->facts & HF_NO_LISTENER &&
+	       (s->facts & HF_HAD_LISTENER ||
+		(s->check == HF_RESULT_REFUSED && !(s->facts & HF_HAS_OPENED)));
+}
+
+/* Whether clients keep trying, unlike a scan, and none has ever got in. */
+static bool has_admitted_nobody(const struct hf_service_report *s)
+{
+	uint32_t seconds = 0;
+
+	for (int i = 0; i < FAILURE_WINDOW_S; i++)
+		seconds += s->second[i].count[HF_RESULT_REFUSED] ||
+			   s->second[i].count[HF_RESULT_DROPPED];
+	return seconds >= REJECTING_MIN_S && !(s->facts & HF_HAS_OPENED);
+}
+
 bool hf_service_fails_any_client(const struct hf_service_report *s)
 {
-	if (s->facts &
-	    (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS | HF_QUEUE_FULL | HF_FIREWALL_IGNORES_SOURCE))
+	if (s->facts & (HF_VIP_NOT_LOCAL | HF_VIP_NOT_IN_OPTIONS | HF_QUEUE_FULL) ||
+	    has_admitted_nobody(s))
 		return true;
 	/* The host has admitted the node, but its answer was lost. After a client has connected,
 	 * lbhost also gives this result if it just can't see the service's answers. */

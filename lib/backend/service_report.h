@@ -85,16 +85,14 @@ enum hf_service_fact {
 	HF_ANSWERS_QUICKLY = 1 << 12, /* the service usually answers within a second */
 	/* The service has answered more than one client in the last minutes. */
 	HF_HAS_MANY_CLIENTS = 1 << 13,
-	/* A node's connection was refused or dropped. The host's firewall has rules that drop
-	 * packets, and none that depends on the source address. Since 0.5.0. */
-	HF_FIREWALL_IGNORES_SOURCE = 1 << 14,
+	/* 0.5.0 sets bit 14, which is ignored. */
 };
 
 struct hf_service_report {
 	struct hf_report_key key;
 	uint16_t facts;
 	/* An enum hf_conn_result: what became of the last health check that a node sent through the
-	 * tunnel. */
+	 * tunnel. With UDP, HF_RESULT_REFUSED means that datagrams have found no socket. */
 	uint16_t check;
 	uint16_t own_port; /* the port on which the service must listen on this host */
 	/* Connections that wait in an accept queue which has not moved for seconds. */
@@ -154,6 +152,8 @@ bool hf_service_is_stuck(const struct hf_service_report *service);
  * The nodes then decide whether it has really failed. */
 bool hf_service_seems_failing(const struct hf_service_report *service);
 
+/* Whether the service has no socket, rather than one that lbhost can't see. */
+bool hf_service_is_closed(const struct hf_service_report *service);
 /* Given that a node's connection to the service has failed: whether the report shows a cause that
  * does not depend on the client. Otherwise a firewall may admit clients, and not the nodes. */
 bool hf_service_fails_any_client(const struct hf_service_report *service);

@@ -109,18 +109,6 @@ const char *hf_text_quote(char *out, size_t size, const char *bytes, size_t leng
 	return out;
 }
 
-void hf_text_to_ascii(char *out, const char *text)
-{
-	while (*text) {
-		uint32_t code_point;
-		const size_t length = read_character((const unsigned char *)text, &code_point);
-
-		*out++ = (char)(length == 1 ? *text : '?');
-		text += length ?: 1;
-	}
-	*out = '\0';
-}
-
 /* wcwidth() needs a locale with Unicode. Without one, each character counts as one column. */
 static size_t character_width(uint32_t code_point)
 {

@@ -25,9 +25,6 @@ const char *hf_text_unprintable_reason(const char *text);
  * don't fit, "..." follows the quotes. `size` must be 6 or more. Returns `out`. */
 const char *hf_text_quote(char *out, size_t size, const char *bytes, size_t length);
 
-/* Copies the text with a '?' for each character beyond ASCII. `out` has room for all of `text`. */
-void hf_text_to_ascii(char *out, const char *text);
-
 /* Returns how many columns of a terminal the text takes, whatever the user's locale is. */
 size_t hf_text_width(const char *text);
 /* Returns the length in bytes of the longest run of whole characters that fits the columns. */

@@ -145,6 +145,45 @@ static inline enum hf_kv_class hf_kv_class_of(uint8_t kind)
 	}
 }
 
+#define HF_KV_QUOTA 65536
+/* For the kinds of which each backend may need an entry from each of its checkers. */
+#define HF_KV_BACKENDS_QUOTA 262144
+
+/* Returns how many entries of this kind a store takes, or 0 if the kind is unknown. All unknown
+ * kinds share one HF_KV_QUOTA. */
+static inline uint32_t hf_kv_quota_of(enum hf_kv_kind kind)
+{
+	switch (kind) {
+	case HF_KV_OVERRIDE:
+	case HF_KV_DRAIN_OVERRIDE:
+	case HF_KV_WEIGHT_OVERRIDE:
+	case HF_KV_VERDICT:
+	case HF_KV_VOTE:
+	case HF_KV_WEIGHT:
+		return HF_KV_BACKENDS_QUOTA;
+	case HF_KV_PREFERRED_BACKEND:
+	case HF_KV_VIP_DRAIN:
+	case HF_KV_REVISION:
+	case HF_KV_MEMBER:
+	case HF_KV_SELF_CHECKER:
+	case HF_KV_FACTOR:
+	case HF_KV_FACTOR_LEADER:
+	case HF_KV_SLOW_START:
+	case HF_KV_REMOVED_BACKEND:
+	case HF_KV_CHECKER_REQUEST:
+	case HF_KV_LACKS_BACKEND:
+	case HF_KV_CONTACTS:
+	case HF_KV_DRAIN:
+	case HF_KV_UDP_SLOTS:
+	case HF_KV_POOL_DIGESTS:
+	case HF_KV_ADDRESSES:
+	case HF_KV_PROBES_ARRIVED:
+	case HF_KV_PROBES_FILTERED:
+		return HF_KV_QUOTA;
+	}
+	return 0;
+}
+
 /*
  * The minimum by which a new decision, such as an operator's override, raises the version of the KV
  * entry that it replaces. Automatic updates of a decision, such as ending it when its time is up,

@@ -34,6 +34,7 @@ bool hf_kv_entry_is_current(const struct hf_kv_entry *entry, struct hf_stamp now
 struct kv_author {
 	uint64_t id; /* must be first: it is the key in hf_kv_store.authors */
 	uint32_t count;
+	uint32_t used[UINT8_MAX + 1]; /* of each quota */
 };
 
 struct kv_item {
@@ -48,46 +49,62 @@ struct hf_kv_store {
 	uint64_t digest[HF_KV_GROUPS];
 	uint64_t kind_digest[UINT8_MAX + 1];
 	uint32_t kind_count[UINT8_MAX + 1];
+	uint32_t used[UINT8_MAX + 1]; /* of each quota */
 	uint32_t count;
 };
 
-/* Counts one more entry of the author. Returns false if there is no memory. */
-static bool charge_author(struct hf_kv_store *store, uint64_t id)
+/* Returns the index of the entry's quota: its kind, or 0 for all unknown ones. */
+static uint8_t quota_index(const struct hf_kv_entry *entry)
 {
-	struct kv_author *author = hf_hash_find(&store->authors, &id);
-
-	if (author) {
-		author->count++;
-		return true;
-	}
-	author = malloc(sizeof(*author));
-	if (!author)
-		return false;
-	*author = (struct kv_author){ id, 1 };
-	if (hf_hash_add(&store->authors, HF_U64_KEYS, author))
-		return true;
-	free(author);
-	return false;
+	return hf_kv_quota_of(entry->key[0]) ? entry->key[0] : 0;
 }
 
-static void release_author(struct hf_kv_store *store, uint64_t id)
+static struct kv_author *add_author(struct hf_kv_store *store, uint64_t id)
 {
-	struct kv_author *author = hf_hash_find(&store->authors, &id);
+	struct kv_author *author = calloc(1, sizeof(*author));
 
+	if (!author)
+		return NULL;
+	author->id = id;
+	if (hf_hash_add(&store->authors, HF_U64_KEYS, author))
+		return author;
+	free(author);
+	return NULL;
+}
+
+/* Counts the entry towards its quota. Returns false if there is no memory. */
+static bool charge_quota(struct hf_kv_store *store, const struct hf_kv_entry *entry)
+{
+	struct kv_author *author =
+		hf_hash_find(&store->authors, &entry->author) ?: add_author(store, entry->author);
+
+	if (!author)
+		return false;
+	author->count++;
+	author->used[quota_index(entry)]++;
+	store->used[quota_index(entry)]++;
+	return true;
+}
+
+static void release_quota(struct hf_kv_store *store, const struct hf_kv_entry *entry)
+{
+	struct kv_author *author = hf_hash_find(&store->authors, &entry->author);
+
+	store->used[quota_index(entry)]--;
+	author->used[quota_index(entry)]--;
 	if (--author->count)
 		return;
 	hf_hash_remove(&store->authors, author);
 	free(author);
 }
 
-/* Whether a new entry fits. One author may fill only half of the store, so that it can't crowd out
- * all others. */
 static bool has_capacity_for(const struct hf_kv_store *store, const struct hf_kv_entry *entry)
 {
 	const struct kv_author *author = hf_hash_find(&store->authors, &entry->author);
+	const uint32_t quota = hf_kv_quota_of(entry->key[0]) ?: HF_KV_QUOTA;
 
-	return store->count < HF_KV_ENTRIES_MAX &&
-	       (!author || author->count < HF_KV_ENTRIES_MAX / 2);
+	return store->used[quota_index(entry)] < quota &&
+	       (!author || author->used[quota_index(entry)] < quota / 2);
 }
 
 struct hf_kv_store *hf_kv_store_new(uint64_t seed)
@@ -214,7 +231,7 @@ static void discard_item(struct hf_kv_store *store, uint32_t group, struct kv_it
 	store->kind_digest[e->bytes[0]] -= e->digest;
 	store->kind_count[e->bytes[0]]--;
 	store->count--;
-	release_author(store, e->entry.author);
+	release_quota(store, &e->entry);
 	free(e);
 }
 
@@ -222,13 +239,13 @@ static void discard_item(struct hf_kv_store *store, uint32_t group, struct kv_it
 static bool store_item(struct hf_kv_store *store, uint32_t group, struct kv_item *e,
 		       struct kv_item *old)
 {
-	if (!charge_author(store, e->entry.author))
+	if (!charge_quota(store, &e->entry))
 		return false;
 	if (old) {
 		hf_hash_replace(&store->group[group], e);
 		discard_item(store, group, old);
 	} else if (!hf_hash_add(&store->group[group], &entry_keys, e)) {
-		release_author(store, e->entry.author);
+		release_quota(store, &e->entry);
 		return false;
 	}
 	store->digest[group] += e->digest;
@@ -255,6 +272,11 @@ enum hf_kv_put_result hf_kv_put(struct hf_kv_store *store, const struct hf_kv_en
 		return HF_KV_PUT_STORED;
 	free(e);
 	return HF_KV_PUT_FULL;
+}
+
+uint32_t hf_kv_count_kind(const struct hf_kv_store *store, enum hf_kv_kind kind)
+{
+	return store->kind_count[kind];
 }
 
 bool hf_kv_has_kind(const struct hf_kv_store *store, enum hf_kv_kind kind)

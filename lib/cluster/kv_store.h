@@ -16,8 +16,8 @@
  * which grows at most twice a second. So a node that sends false versions wins only while it keeps
  * sending them.
  *
- * All nodes delete an entry when it expires, by the cluster's clock (stamp.h). No author may fill
- * more than half of the store.
+ * All nodes delete an entry when it expires, by the cluster's clock (stamp.h). Each kind has its
+ * own quota (hf_kv_quota_of()), of which no author may use more than half.
  */
 #ifndef HF_CLUSTER_KV_STORE_H
 #define HF_CLUSTER_KV_STORE_H
@@ -29,9 +29,8 @@
 #include "lib/cluster/kv_kinds.h"
 #include "lib/cluster/stamp.h"
 
-#define HF_KV_KEY_MAX	  160
-#define HF_KV_BODY_MAX	  512
-#define HF_KV_ENTRIES_MAX 65536
+#define HF_KV_KEY_MAX  160
+#define HF_KV_BODY_MAX 512
 /* Entries are hashed into this many groups. Nodes compare the groups' digests to find where their
  * stores differ. */
 #define HF_KV_GROUPS 64
@@ -50,8 +49,8 @@ struct hf_kv_entry {
 enum hf_kv_put_result {
 	HF_KV_PUT_STORED,    /* the entry is the newest for its key */
 	HF_KV_PUT_NOT_NEWER, /* the store has the same entry, or a newer one */
-	/* The entry was not stored: the store or its author's share is full, memory is short, the
-	 * entry is too long, or its key is empty. */
+	/* The entry was not stored: its kind's quota or its author's share is used up, memory is
+	 * short, the entry is too long, or its key is empty. */
 	HF_KV_PUT_FULL,
 };
 
@@ -98,6 +97,7 @@ uint32_t hf_kv_count(const struct hf_kv_store *store);
 uint64_t hf_kv_digest(const struct hf_kv_store *store);
 uint64_t hf_kv_group_digest(const struct hf_kv_store *store, uint32_t group);
 uint64_t hf_kv_kind_digest(const struct hf_kv_store *store, enum hf_kv_kind kind);
+uint32_t hf_kv_count_kind(const struct hf_kv_store *store, enum hf_kv_kind kind);
 /* Whether the store has any entry of this kind. */
 bool hf_kv_has_kind(const struct hf_kv_store *store, enum hf_kv_kind kind);
 

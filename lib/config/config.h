@@ -142,7 +142,8 @@ struct hf_config_check {
 	/* The port to check. It is 0 only for a command check, if no service of the pool has a
 	 * single port. */
 	uint16_t port;
-	bool has_own_port; /* `port` is set for the check, and not copied from a service */
+	bool has_own_port;     /* `port` is set for the check, and not copied from a service */
+	bool tests_no_service; /* no service of the pool has the check's port and protocol */
 	uint16_t status_min, status_max;
 	bool reads_weight; /* HTTP: the answer may report the backend's weight */
 	/* The check fails unless the backend's lbhost returns this node's probes. */

@@ -12,6 +12,7 @@
 struct schema_walk {
 	const struct hf_config *config;
 	const struct hf_config_edit *edit; /* NULL: there is no edit */
+	bool is_old;			   /* `config` is the edit's old configuration */
 	const struct hf_config_pool *pool; /* the pool that is being walked, or NULL */
 	struct hf_config_values *values;
 	FILE *out; /* collects one text at a time */
@@ -52,7 +53,7 @@ static void add_printed(struct schema_walk *walk, const char *path, bool is_defa
 static const struct hf_config_pool *pool_after_edit(const struct schema_walk *walk,
 						    const struct hf_config_pool *pool)
 {
-	return (walk->edit ? hf_config_edit_successor(walk->edit, pool) : NULL) ?: pool;
+	return (walk->is_old ? hf_config_edit_successor(walk->edit, pool) : NULL) ?: pool;
 }
 
 static void print_service_name(FILE *out, const struct hf_config_service *s)
@@ -150,6 +151,35 @@ static void walk_entry(struct schema_walk *walk, const struct hf_config_key *key
 		walk->pool = NULL;
 }
 
+static bool has_same_backends(const struct hf_config_pool *a, const struct hf_config_pool *b)
+{
+	const size_t start = offsetof(struct hf_config_backend, address);
+
+	if (a->backend_count != b->backend_count)
+		return false;
+	for (uint32_t i = 0; i < a->backend_count; i++)
+		if (strcmp(a->backends[i].name, b->backends[i].name) != 0 ||
+		    memcmp((const char *)&a->backends[i] + start,
+			   (const char *)&b->backends[i] + start,
+			   sizeof(*a->backends) - start) != 0)
+			return false;
+	return true;
+}
+
+/* Whether the edit leaves the name and the backends of the pool that is being walked as they are.
+ */
+static bool is_pool_unchanged(const struct schema_walk *walk)
+{
+	const struct hf_config_edit *edit = walk->edit;
+	const struct hf_config_pool *next =
+		walk->is_old ? hf_config_edit_successor(edit, walk->pool) : walk->pool;
+	const struct hf_config_pool *old =
+		edit && next ? edit->old_pool[next - edit->next->pools] : NULL;
+
+	return old && has_same_backends(old, next) && strcmp(old->name, next->name) == 0 &&
+	       (!walk->is_old || old == walk->pool);
+}
+
 /* Walks the entries of a list that the file itself has. Entries from service files come after them,
  * and are skipped. */
 static void walk_list(struct schema_walk *walk, const struct hf_config_key *key,
@@ -157,6 +187,8 @@ static void walk_list(struct schema_walk *walk, const struct hf_config_key *key,
 {
 	const char *entries = key->is_array ? list->section : *(const char *const *)list->section;
 
+	if (key->keys == hf_config_backend_keys && is_pool_unchanged(walk))
+		return;
 	for (uint32_t i = 0; list->w && i < list->w->count; i++)
 		walk_entry(walk, key->keys,
 			   (struct walk_position){ list->path, list->schema_path,
@@ -201,7 +233,10 @@ int hf_config_effective_values(const struct hf_config *config, const struct hf_c
 {
 	struct hf_config_error error;
 	const struct hf_config_text text = { "", config->text, config->text_length, &error, false };
-	struct schema_walk walk = { .config = config, .edit = edit, .values = values };
+	struct schema_walk walk = { .config = config,
+				    .edit = edit,
+				    .is_old = edit && config == edit->old,
+				    .values = values };
 	struct hf_yaml_node *root = NULL;
 
 	*values = (struct hf_config_values){ NULL, 0 };

@@ -12,9 +12,10 @@
 #include "lib/config/edit.h"
 #include "lib/config/values.h"
 
-/* If `edit` is not NULL, `config` is its old configuration. Pools and backends then get the names
- * that they have after the edit, and backends that the edit removes are left out. Returns 0 or
- * -ENOMEM. The caller frees the values in any case. */
+/* If `edit` is not NULL, `config` is one of its two configurations, and the backends of pools that
+ * it does not change are left out. The old configuration's pools and backends get the names that
+ * they have after the edit, and those that it removes are left out. Returns 0 or -ENOMEM. The
+ * caller frees the values in any case. */
 int hf_config_effective_values(const struct hf_config *config, const struct hf_config_edit *edit,
 			       struct hf_config_values *values);
 

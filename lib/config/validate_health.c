@@ -187,6 +187,19 @@ static const struct hf_config_service *service_to_check(const struct hf_config *
 	return any;
 }
 
+static bool tests_a_service(const struct hf_config *config, uint32_t pool)
+{
+	const struct hf_config_check *check = &config->pools[pool].check;
+
+	for (const struct hf_config_service *s = config->services;
+	     s < config->services + config->service_count; s++)
+		if (s->pool == pool && s->port <= check->port && check->port <= s->last_port &&
+		    (s->protocol == hf_check_traits_of(check).protocol ||
+		     s->protocol == HF_PROTOCOL_ALL))
+			return true;
+	return false;
+}
+
 /* By default, health checks go through the tunnel, as clients' packets do. There are two
  * exceptions, which use the backend's own address. A command can't use the tunnel, and a port that
  * is not the service's may be closed at the VIP. */
@@ -228,16 +241,14 @@ static int validate_target(const struct hf_yaml_node *w, struct hf_config_check 
 	return 0;
 }
 
-/* By default, a backend that does not answer clients is marked down. In three cases that is too
- * risky, and it is only reported. Without a health check, its recovery would not be detected. With
- * client affinity, one faulty client could get its backend marked down. And in a pool that fails
- * over, resetting connections or promoting a standby can't be undone. */
+/* By default, a backend that does not answer clients gets a penalty. In two cases that is too
+ * risky, and it is only reported. With client affinity, one faulty client could get its backend
+ * marked down. And in a pool that fails over, resetting connections or promoting a standby can't be
+ * undone. */
 static enum hf_config_passive default_passive(const struct hf_config_pool *pool)
 {
-	return pool->check.type == HF_CONFIG_CHECK_NONE || pool->client_ipv4_bits ||
-			       hf_config_pool_fails_over(pool)
-		       ? HF_CONFIG_PASSIVE_REPORT
-		       : HF_CONFIG_PASSIVE_HALF;
+	return pool->client_ipv4_bits || hf_config_pool_fails_over(pool) ? HF_CONFIG_PASSIVE_REPORT
+									 : HF_CONFIG_PASSIVE_HALF;
 }
 
 int hf_config_validate_health(const struct hf_yaml_node *w, struct hf_config *config,
@@ -256,10 +267,6 @@ int hf_config_validate_health(const struct hf_yaml_node *w, struct hf_config *co
 				       "needs active: one, or on_down: reset; add one of them");
 	if (!hf_yaml_get(w, "passive"))
 		pool->passive = default_passive(pool);
-	if (!section && !check->needs_lbhost && pool->passive == HF_CONFIG_PASSIVE_DOWN)
-		return hf_config_fault(w, "passive",
-				       "down needs a check, which notices when the "
-				       "backend has recovered; add one, or use report");
 	if (!section)
 		return 0;
 	if (validate_keys(section, check) < 0 || validate_texts(section, check) < 0 ||
@@ -267,7 +274,10 @@ int hf_config_validate_health(const struct hf_yaml_node *w, struct hf_config *co
 	    validate_status(section, check) < 0)
 		return -EINVAL;
 	check->node_port = config->cluster.port;
-	return validate_target(section, check, service_to_check(config, index));
+	if (validate_target(section, check, service_to_check(config, index)) < 0)
+		return -EINVAL;
+	check->tests_no_service = !tests_a_service(config, index);
+	return 0;
 }
 
 int hf_config_validate_discover(const struct hf_yaml_node *w, const struct hf_config_pool *pool)

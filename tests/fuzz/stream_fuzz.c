@@ -55,7 +55,7 @@ static void as_reply(struct sim *sim, const uint8_t *bytes, size_t length)
 	must(hf_call_new(node->sync, hf_sync_self(sim->nodes[0].sync)->identity.id, 1,
 			 (const uint8_t *)"?", 1, sim_local(node, sim->now), &call, &request) == 0);
 	must(hf_call_receive(call, bytes, length) <= 0);
-	free(call);
+	hf_call_free(call);
 }
 
 int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)

@@ -114,6 +114,7 @@ static void a_new_connection_avoids_a_former_member_that_is_down(void **state)
 	assert_int_equal(ack(1900), 1);
 	harness_apply(&h, HEAD BE(2) "  - name: other\n    backends:\n" BE(1) BE(3));
 	assert_int_equal(syn(1900), 1);
+	h.plan->pools[1].backends[0].state = HF_USABLE_DOWN;
 	h.plan->pools[1].backends[0].weight = 0;
 	harness_plan(&h, 0);
 	assert_int_equal(ack(1900), 1);

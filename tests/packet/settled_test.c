@@ -769,6 +769,19 @@ static void a_penalty_keeps_only_its_services_new_connections_away(void **state)
 	assert_in_range(count_at_a(3000, IPPROTO_TCP), 1, 25);
 }
 
+static void udp_flows_leave_a_closed_port_for_good(void **state)
+{
+	struct hf_penalty_entry entry = { hf_port_penalty_key(1, htons(80), A), 0 };
+
+	(void)state;
+	assert_in_range(count_at_a(1000, IPPROTO_UDP), 60, 140);
+	hf_penalty_map_write(h.bpf, &entry, 1);
+	assert_int_equal(count_at_a(1000, IPPROTO_UDP), 0);
+	assert_in_range(count_at_a(1000, IPPROTO_TCP), 60, 140);
+	hf_penalty_map_write(h.bpf, &entry, 0);
+	assert_int_equal(count_at_a(1000, IPPROTO_UDP), 0);
+}
+
 static void a_diverted_connection_is_found_without_its_pin(void **state)
 {
 	uint16_t port = 1000;
@@ -821,6 +834,7 @@ int main(void)
 		BY(probes_tell_whether_lbhost_runs, "gue"),
 		BY(a_users_socket_gets_no_ticket_but_a_spare_probe_does, "gue"),
 		BY(a_penalty_keeps_only_its_services_new_connections_away, "ipip"),
+		BY(udp_flows_leave_a_closed_port_for_good, "ipip"),
 		BY(a_diverted_connection_is_found_without_its_pin, "ipip"),
 	};
 

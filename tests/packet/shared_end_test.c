@@ -116,6 +116,7 @@ static void one_that_is_down_loses_the_one_pools_flows(void **state)
 	struct flows before = begin_flows();
 
 	(void)state;
+	h.plan->pools[DNS_POOL].backends[0].state = HF_USABLE_DOWN;
 	h.plan->pools[DNS_POOL].backends[0].weight = 0;
 	harness_plan(&h, 0);
 	assert_left(&before, 1);

@@ -214,16 +214,32 @@ static void limits_hold(void **state)
 	assert_int_equal(hf_kv_put(board, &n), HF_KV_PUT_FULL);
 	n.body_length = HF_KV_BODY_MAX;
 	assert_int_equal(hf_kv_put(board, &n), HF_KV_PUT_STORED);
-	for (uint32_t i = 1; i < HF_KV_ENTRIES_MAX; i++) {
-		n = (struct hf_kv_entry){ .key = (uint8_t *)&i, .key_length = 4 };
-		if (i == HF_KV_ENTRIES_MAX / 2)
-			assert_int_equal(hf_kv_put(board, &n), HF_KV_PUT_FULL);
-		n.author = i >= HF_KV_ENTRIES_MAX / 2; /* another has the other half */
-		assert_int_equal(hf_kv_put(board, &n), HF_KV_PUT_STORED);
+	hf_kv_store_free(board);
+}
+
+/* Returns how many entries the store takes from that author. A kind of 0 stands for many unknown
+ * ones. */
+static uint32_t fill(struct hf_kv_store *board, uint8_t kind, uint8_t author)
+{
+	for (uint32_t i = 0;; i++) {
+		const uint8_t key[] = { kind ?: 128 + i % 100, author, i >> 16, i >> 8, i };
+		const struct hf_kv_entry n = { key, .key_length = sizeof(key), .author = author };
+
+		if (hf_kv_put(board, &n) == HF_KV_PUT_FULL)
+			return i;
 	}
-	n = notice("another", "", 1, 1, 0);
-	assert_int_equal(hf_kv_put(board, &n), HF_KV_PUT_FULL);
-	assert_int_equal(hf_kv_count(board), HF_KV_ENTRIES_MAX);
+}
+
+static void no_kind_or_author_crowds_out_another(void **state)
+{
+	struct hf_kv_store *board = hf_kv_store_new(1);
+
+	(void)state;
+	assert_int_equal(fill(board, 0, 1), HF_KV_QUOTA / 2);
+	assert_int_equal(fill(board, 0, 2), HF_KV_QUOTA / 2);
+	assert_int_equal(fill(board, 0, 3), 0);
+	assert_int_equal(fill(board, HF_KV_DRAIN, 1), HF_KV_QUOTA / 2);
+	assert_int_equal(fill(board, HF_KV_VERDICT, 1), HF_KV_BACKENDS_QUOTA / 2);
 	hf_kv_store_free(board);
 }
 
@@ -236,6 +252,7 @@ int main(void)
 		cmocka_unit_test(order_is_by_chance),
 		cmocka_unit_test(expired_ones_go),
 		cmocka_unit_test(limits_hold),
+		cmocka_unit_test(no_kind_or_author_crowds_out_another),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -58,7 +58,8 @@ static void clients_that_get_no_answer(void **state)
 	} cases[] = {
 		{ CHECKED("check: {type: tcp}"), HF_CONFIG_PASSIVE_HALF },
 		{ CHECKED("check: {type: tcp}\n    affinity: client"), HF_CONFIG_PASSIVE_REPORT },
-		{ CHECKED("no_backend: drop"), HF_CONFIG_PASSIVE_REPORT },
+		{ CHECKED("no_backend: drop"), HF_CONFIG_PASSIVE_HALF },
+		{ CHECKED("passive: down"), HF_CONFIG_PASSIVE_DOWN },
 		{ CHECKED("check: {type: tcp}\n    passive: report"), HF_CONFIG_PASSIVE_REPORT },
 		{ CHECKED("check: {type: tcp}\n    passive: down"), HF_CONFIG_PASSIVE_DOWN },
 		{ CHECKED("check: {type: tcp}\n    passive: off"), HF_CONFIG_PASSIVE_OFF },
@@ -119,7 +120,6 @@ static void wrong_checks(void **state)
 	config_refuse(CHECKED("check: {type: https, key_file: /x}"), 9, "key_file",
 		      "add cert_file");
 	config_refuse(CHECKED("passive: never"), 9, "passive", "off, report or down");
-	config_refuse(CHECKED("passive: down"), 9, "passive", "needs a check");
 	config_refuse(CHECKED("panic_threshold: 0"), 9, "panic_threshold", "1 to 100");
 	config_refuse(CHECKED("slow_start: -1"), 9, "slow_start", "0 to 3600");
 }

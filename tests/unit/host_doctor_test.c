@@ -44,37 +44,6 @@ static void published_ports_are_found(void **state)
 	assert_string_equal(text, "8080, 53, 443");
 }
 
-static bool depends_on_source(const char *statement)
-{
-	char text[400];
-	const int length = snprintf(text, sizeof(text),
-				    "{\"nftables\": [{\"rule\": {\"expr\": [%s]}}]}", statement);
-	FILE *json;
-
-	for (char *quote = text; (quote = strchr(quote, '\''));)
-		*quote = '"';
-	json = fmemopen(text, length, "r");
-	assert_true(hf_ruleset_read(&ruleset, json));
-	fclose(json);
-	return ruleset.depends_on_source;
-}
-
-#define MATCH(left) "{'match': {'op': '==', 'left': " left ", 'right': 1}}"
-
-static void rules_that_may_read_the_source_are_found(void **state)
-{
-	(void)state;
-	assert_true(depends_on_source(MATCH("{'payload': {'protocol': 'ip', 'field': 'saddr'}}")));
-	assert_true(depends_on_source(MATCH("{'ct': {'key': 'ip saddr', 'dir': 'original'}}")));
-	assert_true(depends_on_source(MATCH("{'fib': {'result': 'oif', 'flags': ['saddr']}}")));
-	assert_true(depends_on_source(MATCH("{'payload': {'base': 'nh', 'offset': 96}}")));
-	assert_true(depends_on_source("{'xt': {'type': 'match', 'name': 'set'}}"));
-	assert_true(depends_on_source("{'xt': null}")); /* as nft before 1.0.6 prints any */
-	assert_false(depends_on_source(MATCH("{'payload': {'protocol': 'ip', 'field': 'daddr'}}")));
-	assert_false(depends_on_source("{'xt': {'type': 'match', 'name': 'multiport'}}"));
-	assert_false(depends_on_source("{'xt': {'type': 'target', 'name': 'REJECT'}}"));
-}
-
 static void other_output_is_not_taken_for_an_empty_ruleset(void **state)
 {
 	static char text[] = "table ip filter {\n}\n";
@@ -179,7 +148,6 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(chains_that_drop_are_told_once),
 		cmocka_unit_test(published_ports_are_found),
-		cmocka_unit_test(rules_that_may_read_the_source_are_found),
 		cmocka_unit_test(other_output_is_not_taken_for_an_empty_ruleset),
 		cmocka_unit_test(ports_are_told_if_something_listens),
 		cmocka_unit_test(connections_that_wait_are_counted),

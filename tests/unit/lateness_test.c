@@ -124,6 +124,25 @@ static void a_silence_that_lasts(void **state)
 	health_node_delete(h);
 }
 
+/* It is lost in the end, which does not count against the backend, and shows as overdue. */
+static void a_probe_that_this_node_delays(void **state)
+{
+	struct hf_health *h = probe_begins();
+	const int64_t limit = now.ms + 10000;
+
+	(void)state;
+	are_probes_delayed = true;
+	while (!hf_health_summary(h)->not_run) {
+		assert_true(now.ms < limit);
+		now.ms = hf_health_deadline(h).ms;
+		hf_health_tick(h, now);
+	}
+	are_probes_delayed = false;
+	assert_true(is_up(h));
+	assert_int_equal(hf_health_summary(h)->overdue, 1);
+	health_node_delete(h);
+}
+
 #define LEASE 10000
 
 static struct hf_announcer announcer;
@@ -203,6 +222,7 @@ int main(void)
 		cmocka_unit_test(a_deadline_moves_by_what_was_missed),
 		cmocka_unit_test(an_answer_that_lies_unread),
 		cmocka_unit_test(a_silence_that_lasts),
+		cmocka_unit_test(a_probe_that_this_node_delays),
 		cmocka_unit_test(leases_that_lie_unread),
 		cmocka_unit_test(an_answer_of_birds_that_lies_unread),
 	};

@@ -886,7 +886,7 @@ static bool status_names_large_pool(uint32_t total, uint32_t removed)
 	char text[4096] = "";
 	FILE *out = fmemopen(text, sizeof(text), "w");
 
-	hf_status_show(out, &status);
+	hf_status_show(out, &status, false);
 	fclose(out);
 	return strstr(text, "pool web: it has 257 backends, but the promise holds for up to 256");
 }
@@ -900,13 +900,55 @@ static void a_pool_outside_the_promise_is_named(void **state)
 	assert_false(hf_pool_is_too_large(256));
 }
 
+/* Each of 100 pools has `each` backends that are down. Without names, their problems are equal. */
+static uint32_t count_status_lines(uint32_t each, bool has_names, bool shows_all)
+{
+	static char names[100][8];
+	struct hf_pool_sum pools[100];
+	struct hf_status status = { HF_STATE_DEGRADED, &cluster, .pools = pools,
+				    .pool_count = 100 };
+	char *text;
+	size_t length;
+	FILE *out = open_memstream(&text, &length);
+	uint32_t lines = 0;
+
+	for (uint32_t i = 0; i < 100 * each; i++) {
+		snprintf(names[i % 100], sizeof(names[0]), "p%u", i % 100);
+		pools[i % 100] = (struct hf_pool_sum){ names[i % 100], "normal", .total = each };
+		hf_problem_add_pool(hf_problem_add(&status.problems,
+						   HOLDFAST__PROBLEM__BACKEND_DOWN, HF_FAULT, NULL,
+						   "lbctl backends", "backend b%u is down",
+						   has_names ? i : 0),
+				    names[i % 100]);
+	}
+	hf_problems_sort(&status.problems);
+	hf_status_show(out, &status, shows_all);
+	fclose(out);
+	assert_non_null(
+		strstr(text, has_names ? "pool p0: backend b0" : "p7 and 92 more: backend"));
+	for (size_t i = 0; i < length; i++)
+		lines += text[i] == '\n';
+	free(text);
+	hf_problems_free(&status.problems);
+	return lines;
+}
+
+static void many_problems_fit_one_screen(void **state)
+{
+	(void)state;
+	reset();
+	assert_in_range(count_status_lines(50, true, false), 10, 24);
+	assert_in_range(count_status_lines(1, false, false), 10, 24);
+	assert_true(count_status_lines(50, true, true) > 10000);
+}
+
 static bool status_says(const char *words)
 {
 	const struct hf_status status = { .cluster = &cluster };
 	char text[4096] = "";
 	FILE *out = fmemopen(text, sizeof(text), "w");
 
-	hf_status_show(out, &status);
+	hf_status_show(out, &status, false);
 	fclose(out);
 	return strstr(text, words);
 }
@@ -1096,6 +1138,7 @@ int main(void)
 		cmocka_unit_test(vips_that_are_announced_are_no_outage),
 		cmocka_unit_test(remedies_are_commands_or_sentences),
 		cmocka_unit_test(a_pool_outside_the_promise_is_named),
+		cmocka_unit_test(many_problems_fit_one_screen),
 		cmocka_unit_test(an_older_lbhost_is_only_noted),
 		cmocka_unit_test(an_unsupported_lbhost_is_a_problem),
 		cmocka_unit_test(backends_without_a_slot_are_found),

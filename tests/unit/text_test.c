@@ -57,8 +57,6 @@ static void check_random_text(char *text)
 	char copy[16];
 
 	assert_int_equal(hf_text_fitting_length(text, hf_text_width(text)), strlen(text));
-	hf_text_to_ascii(copy, text);
-	assert_int_equal(hf_text_width(copy), strlen(copy));
 	snprintf(copy, sizeof(copy), "%s", text);
 	hf_text_sanitize(text);
 	assert_int_equal(strcmp(copy, text) == 0, is_printable);

@@ -109,7 +109,7 @@ struct hf_balance_member {
 };
 
 struct hf_balance_pool {
-	uint64_t key; /* hf_factor_pool_key() */
+	uint64_t key; /* hf_name_key() */
 	enum hf_config_balance metric;
 	bool has_datagrams; /* not all of its services are TCP */
 	struct hf_balance_member *members;

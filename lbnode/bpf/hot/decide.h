@@ -201,9 +201,11 @@ HF_INLINE enum hf_decision hf_decide_by_pin(struct hf_cached_flow *cached,
 		 * packet. */
 		return HF_START_SEARCH;
 	} else if (!HF_LIKELY(member_state < (cached->protocol == IPPROTO_TCP ? HF_IN_POOL_REMOVED
-									      : HF_IN_POOL_DOWN))) {
+									      : HF_IN_POOL_DOWN)) ||
+		   hf_has_closed_udp_port(service, hf_cached_tuple(cached, 4).destination_port,
+					  cached->backend)) {
 		/* TCP stays until its backend is removed. UDP also leaves a backend that is down,
-		 * since its client would get no error. */
+		 * or has closed its port, since its client would get no error. */
 		return hf_decide_for_lost_backend(cached, service, tcp_flags);
 	} else if (HF_UNLIKELY(service->has_server_ids) &&
 		   hf_pin_after_packet(cached->pin, tcp_flags) != cached->pin) {
@@ -233,7 +235,8 @@ HF_INLINE bool hf_try_without_pin(struct hf_cached_flow *cached, const struct hf
 	 * connection. */
 	cached->return_ttl = cached->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
-		return !service->is_draining;
+		return !service->is_draining &&
+		       !hf_has_closed_udp_port(service, p.destination_port, id);
 	if (!hf_is_syn(tcp_flags))
 		return hf_can_continue_unpinned(service, backend, id);
 	/* A new connection needs a pin while its slot is changing. A few others get one as samples

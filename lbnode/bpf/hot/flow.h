@@ -260,7 +260,8 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 {
 	const __u16 choice = hf_slot_choice(service, slot_hash);
 
-	if (choice == HF_NO_BACKEND || service->is_stateless)
+	if (choice == HF_NO_BACKEND ||
+	    (service->is_stateless && !hf_has_closed_udp_port(service, port, choice)))
 		return choice;
 	/* A penalty leaves the backend only a share of its new flows, in HF_PENALTY_PARTS parts.
 	 * The hash decides whether this flow is in that share. */

@@ -2,7 +2,7 @@
 /*
  * Looks up penalties. Passive health checks give a penalty to a backend that fails its clients. The
  * backend then gets no new flows, or only a share of them (lbnode/passive/core/penalty.h). A
- * penalty applies to one TCP port of a service, or to a whole pool. It does not change the Maglev
+ * penalty applies to one port of a service, or to a whole pool. It does not change the Maglev
  * table: a new flow that must avoid the backend gets a flow table entry for another one (flow.h).
  */
 #ifndef HF_LBNODE_BPF_PENALTIES_H
@@ -26,8 +26,7 @@ __attribute__((noinline)) __u32 hf_lookup_penalty_share(const struct hf_service 
 	if (!service)
 		return HF_NO_PENALTY;
 	key = hf_port_penalty_key(service->id, port, backend);
-	port_share =
-		service->protocol == IPPROTO_TCP ? bpf_map_lookup_elem(&penalties, &key) : NULL;
+	port_share = bpf_map_lookup_elem(&penalties, &key);
 	key = hf_pool_penalty_key(service->pool, service->protocol, backend);
 	pool_share = bpf_map_lookup_elem(&penalties, &key);
 	if (pool_share && (!port_share || *pool_share < *port_share))
@@ -44,6 +43,27 @@ HF_INLINE __u32 hf_penalty_share(const struct hf_service *service, __be16 port, 
 HF_INLINE bool hf_is_penalised(const struct hf_service *service, __be16 port, __u16 backend)
 {
 	return hf_penalty_share(service, port, backend) < HF_PENALTY_PARTS;
+}
+
+/* Only a closed port gives a UDP service a penalty of its own. Not static, so that the verifier
+ * checks it only once. */
+__attribute__((noinline)) int hf_lookup_closed_udp_port(const struct hf_service *service,
+							__be16 port, __u16 backend)
+{
+	const __u32 *share;
+	__u64 key;
+
+	if (!service || service->protocol != IPPROTO_UDP)
+		return false;
+	key = hf_port_penalty_key(service->id, port, backend);
+	share = bpf_map_lookup_elem(&penalties, &key);
+	return share && !*share;
+}
+
+/* Whether even the flows that the backend has must leave it. */
+HF_INLINE bool hf_has_closed_udp_port(const struct hf_service *service, __be16 port, __u16 backend)
+{
+	return HF_UNLIKELY(has_penalties) && hf_lookup_closed_udp_port(service, port, backend);
 }
 
 #endif

@@ -94,7 +94,7 @@ HF_INLINE __u32 hf_member_state_key(__u16 pool, __u16 backend)
  * share of its new flows, which is counted in this many parts. */
 #define HF_PENALTY_PARTS 10
 
-/* The keys of the map `penalties`: for one TCP port of a service, and for all services of a pool.
+/* The keys of the map `penalties`: for one port of a service, and for all services of a pool.
  */
 HF_INLINE __u64 hf_port_penalty_key(__u16 service, __be16 port, __u16 backend)
 {

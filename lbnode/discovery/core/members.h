@@ -77,6 +77,7 @@ struct hf_source_state {
 	/* The source's latest changes may have happened long ago, as when it has not answered for a
 	 * while. */
 	bool is_change_time_unknown;
+	bool is_operators; /* a member file that no feed has written */
 };
 
 struct hf_pool_members {

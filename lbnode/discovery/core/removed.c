@@ -5,8 +5,8 @@
  *
  * A pool's array has the configured members first, then the discovered ones (together `count`), and
  * then `removed_count` removed ones. Discovered members come from the pool's **source**, a file or
- * a DNS name. One that the source has dropped can be a **fallback** for a while: it gets new flows
- * again if no listed member is usable.
+ * a DNS name. One that DNS or a feed has dropped can be a **fallback** for a while: it gets new
+ * flows again if no listed member is usable.
  */
 #include "lbnode/discovery/core/removed.h"
 
@@ -132,8 +132,8 @@ static struct hf_pool_member make_removed_member(const struct hf_pool_members *p
 	struct hf_pool_member m = old->member[i];
 
 	m.is_removed = m.is_just_added_or_removed = true;
-	/* Members past the configured backends came from the source. Only those may be fallbacks,
-	 * and only for a while after the removal, so its time must be known. */
+	/* Members past the configured backends came from the source. They may be fallbacks unless
+	 * an operator has removed them, and only for a while, so the time must be known. */
 	m.removal = (struct hf_removal){
 		.removed_at = now,
 		.retain_until = HF_MS(now.ms + MAX(drain_ms, HF_FALLBACK_MS)),
@@ -141,7 +141,8 @@ static struct hf_pool_member make_removed_member(const struct hf_pool_members *p
 			HF_MS(pool->source.is_change_time_unknown ? 0 : now.ms + HF_FALLBACK_MS),
 		.is_dropped_by_source =
 			i >= old->config->backend_count && !pool->source.is_change_time_unknown,
-		.is_fallback_allowed = i >= old->config->backend_count,
+		.is_fallback_allowed =
+			i >= old->config->backend_count && !pool->source.is_operators,
 		.has_flows = true,
 	};
 	return m;

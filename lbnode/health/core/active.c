@@ -1,24 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * Reads and builds the entry that names the **preferred** backend of an active/standby pool, in the
- * key-value (KV) store that all nodes replicate. That backend is active whenever it can serve;
- * without an entry, it is the pool's first. In a pool without preemption, a backend that takes over
- * becomes the preferred one, so it stays active when the old one recovers.
- *
- * The entry with the higher version wins. An entry that was restored from disk must not undo a
- * failover. So in a pool without preemption, its version is lowered by HF_STAMP_EPOCH_MS
- * (hf_kv_version_outranked()). An entry whose version is at least that constant is **live**, and
- * wins over all restored ones.
- */
+/* The entry with the higher version wins. In a pool without preemption, the version of a restored
+ * entry is lowered by HF_STAMP_EPOCH_MS (hf_kv_version_outranked()), which live ones exceed. */
 #include "lbnode/health/core/active.h"
 
 #include <string.h>
 #include <sys/param.h>
 
-#include "lib/config/edit.h"
-
-/* The key is HF_KV_PREFERRED_BACKEND (1 byte) and a hash of the pool's name (8 bytes). */
-#define KEY_LENGTH 9
+#include "lbnode/health/core/internal.h"
 
 /* The body of the KV entry. A configuration edit preserves a backend's address or its name
  * (lib/config/edit.h). The body has both, so nodes find the same backend whether or not they have
@@ -35,52 +23,42 @@ struct preference {
 /* How well a member matches a preference; a greater value is better. */
 enum match { NO_MATCH, SAME_NAME, SAME_ADDRESS, EXACT_MATCH };
 
-static uint64_t hash_name(const char *name)
-{
-	return hf_health_key(name, 0);
-}
-
 static struct preference make_preference(const struct hf_pool_member *member, bool is_default)
 {
 	return (struct preference){ member->identity, hf_backend_address_hash(&member->address),
-				    hash_name(member->name), is_default };
+				    hf_name_key(member->name), is_default };
 }
 
-static void build_preference_entry(struct hf_health_kv_buf *out, const char *pool,
-				   const struct preference *preference, uint64_t version)
+/* A `version` of 0 makes the entry the newest. */
+static void publish_preference(struct hf_health *h, const char *pool, struct preference preference,
+			       uint64_t version, struct hf_ms now)
 {
-	const uint64_t pool_hash = hash_name(pool);
+	const struct hf_member_kv_key key = { HF_KV_PREFERRED_BACKEND, hf_name_key(pool), 0 };
+	struct hf_kv_entry entry =
+		hf_member_kv_entry(&key, &preference, sizeof(preference), HF_STAMP(0));
 
-	*out = (struct hf_health_kv_buf){ .key = { HF_KV_PREFERRED_BACKEND } };
-	memcpy(out->key + 1, &pool_hash, sizeof(pool_hash));
-	memcpy(out->body, preference, sizeof(*preference));
-	out->entry = (struct hf_kv_entry){ .key = out->key,
-					   .key_length = KEY_LENGTH,
-					   .body = out->body,
-					   .body_length = sizeof(*preference),
-					   .version = version };
+	entry.version = version;
+	hf_shared_publish(h->shared, entry, now);
 }
 
-void hf_active_build_entry(struct hf_health_kv_buf *out, const char *pool,
-			   const struct hf_pool_member *member)
+void hf_health_set_preferred(struct hf_health *h, const char *pool,
+			     const struct hf_pool_member *member, struct hf_ms now)
 {
-	const struct preference preference = make_preference(member, false);
-
-	build_preference_entry(out, pool, &preference, 0);
+	publish_preference(h, pool, make_preference(member, false), 0, now);
+	h->summary.last_override_time = now;
 }
 
 bool hf_is_active_entry(const struct hf_kv_entry *entry)
 {
-	return entry->key_length == KEY_LENGTH && entry->key[0] == HF_KV_PREFERRED_BACKEND &&
+	struct hf_member_kv_key key;
+
+	return hf_member_kv_key_parse(entry, HF_KV_PREFERRED_BACKEND, &key) && !key.node &&
 	       entry->body_length >= sizeof(struct preference);
 }
 
 const struct hf_kv_entry *hf_active_find_entry(const struct hf_kv_store *store, const char *pool)
 {
-	struct hf_health_kv_buf buf;
-
-	build_preference_entry(&buf, pool, &(struct preference){ 0 }, 0);
-	return hf_kv_find(store, buf.key, KEY_LENGTH);
+	return hf_member_kv_find(store, HF_KV_PREFERRED_BACKEND, hf_name_key(pool), 0);
 }
 
 static uint64_t read_version(const struct hf_kv_store *store, const char *pool)
@@ -172,25 +150,12 @@ bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry, const struc
 	if (!hf_is_active_entry(entry))
 		return false;
 	for (uint32_t i = 0; i < config->pool_count; i++) {
-		const uint64_t pool_hash = hash_name(config->pools[i].name);
+		const uint64_t pool_hash = hf_name_key(config->pools[i].name);
 
 		if (memcmp(&pool_hash, entry->key + 1, sizeof(pool_hash)) == 0)
 			return has_no_preemption(&config->pools[i]);
 	}
 	/* The pool is unknown. It may be a pool without preemption that has been renamed. */
-	return true;
-}
-
-/* Builds a live entry from a restored or missing one. Returns false if none is needed. */
-bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     const struct hf_config_pool *pool)
-{
-	const uint64_t version = read_version(store, pool->name);
-	const struct preference preference = read_preference(store, pool);
-
-	if (!has_no_preemption(pool) || version >= HF_STAMP_EPOCH_MS)
-		return false;
-	build_preference_entry(out, pool->name, &preference, HF_STAMP_EPOCH_MS + version);
 	return true;
 }
 
@@ -203,14 +168,12 @@ static const struct hf_backend_status *find_active(const struct hf_backend_statu
 	return NULL;
 }
 
-/* Builds an entry that describes the active backend exactly, and returns whether one is needed.
- * Does nothing after a failover, when the active backend is not the preferred one;
- * hf_active_find_successor() handles that case. */
-bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 const struct hf_config_pool *pool,
-				 const struct hf_backend_status *statuses, uint32_t count)
+/* Does nothing after a failover, when the active backend is not the preferred one. */
+void hf_health_record_active(struct hf_health *h, const struct hf_config_pool *pool,
+			     const struct hf_backend_status *statuses, uint32_t count,
+			     struct hf_ms now)
 {
-	struct preference preference = read_preference(store, pool);
+	const struct preference preference = read_preference(h->store, pool);
 	const struct hf_backend_status *preferred =
 		find_matching_status(&preference, statuses, count);
 	const struct hf_backend_status *active = find_active(statuses, count);
@@ -218,10 +181,10 @@ bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_k
 	/* If the entry names no member, the preferred backend is the first one, statuses[0]. */
 	if (!has_no_preemption(pool) || !active || active != (preferred ?: statuses) ||
 	    match_member(&preference, &active->member) == EXACT_MATCH)
-		return false;
-	preference = make_preference(&active->member, !preferred || preference.is_default);
-	build_preference_entry(out, pool->name, &preference, read_version(store, pool->name) + 1);
-	return true;
+		return;
+	publish_preference(h, pool->name,
+			   make_preference(&active->member, !preferred || preference.is_default),
+			   read_version(h->store, pool->name) + 1, now);
 }
 
 /* Returns a version just above `a` and `b`, which is live if either of them is. It is also above 1,
@@ -257,18 +220,15 @@ static bool is_edit_already_applied(const struct hf_kv_store *store,
 	       version > hf_kv_version_outranked(read_version(store, old->name));
 }
 
-/* Builds the entry that keeps the same backend preferred after a configuration edit has changed the
- * pool from `old` to `next`. Returns false if no entry is needed. */
-bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				const struct hf_pool_members *old,
-				const struct hf_pool_members *next)
+void hf_active_apply_edit(struct hf_health *h, const struct hf_pool_members *old,
+			  const struct hf_pool_members *next, struct hf_ms now)
 {
-	struct preference preference = read_preference(store, old->config);
+	struct preference preference = read_preference(h->store, old->config);
 	const struct hf_pool_member *member = find_matching_member(&preference, old);
 
 	if (!old->config->has_one_active || !next->config->has_one_active ||
-	    is_edit_already_applied(store, old->config, next))
-		return false;
+	    is_edit_already_applied(h->store, old->config, next))
+		return;
 	/* First describe the backend that was preferred before the edit. */
 	if (member)
 		preference = make_preference(member, preference.is_default);
@@ -281,34 +241,38 @@ bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv
 	/* No member matches. A renamed pool still gets the entry under its new name, because
 	 * discovery may not have found the backend yet. */
 	else if (!preference.identity || strcmp(old->config->name, next->config->name) == 0)
-		return false;
-	build_preference_entry(out, next->config->name, &preference,
-			       version_above(read_version(store, old->config->name),
-					     read_version(store, next->config->name)));
-	return true;
+		return;
+	publish_preference(h, next->config->name, preference,
+			   version_above(read_version(h->store, old->config->name),
+					 read_version(h->store, next->config->name)),
+			   now);
 }
 
-/* Returns the backend that has taken over and should become the preferred one, or NULL. Reads the
- * preference from the KV store, which may be newer than `statuses`. */
-const struct hf_backend_status *hf_active_find_successor(const struct hf_kv_store *store,
-							 const struct hf_config_pool *pool,
-							 const struct hf_backend_status *statuses,
-							 uint32_t count)
+/* Whether the active backend has taken over for good. A "down" verdict that only this node holds is
+ * no ground for that, since this node may be cut off. A preferred backend that was just added or
+ * undrained may be about to pass its check, except with `role: primary`, where only one can. */
+static bool is_replaced(const struct hf_backend_status *preferred,
+			const struct hf_config_pool *pool)
 {
-	const struct preference preference = read_preference(store, pool);
-	const struct hf_backend_status *preferred =
-		find_matching_status(&preference, statuses, count) ?: statuses;
-	const struct hf_backend_status *active = find_active(statuses, count);
+	return !hf_backend_is_up(preferred) && !preferred->is_local_verdict &&
+	       (!hf_backend_awaits_check(preferred) || pool->role == HF_CONFIG_ROLE_PRIMARY);
+}
 
-	/* A "down" verdict that only this node holds is no ground for a lasting change, since this
-	 * node may be cut off. */
-	if (!has_no_preemption(pool) || !active || hf_backend_is_up(preferred) ||
-	    preferred->is_local_verdict)
-		return NULL;
-	/* A preferred backend that was just added or undrained may be about to pass its health
-	 * check, so wait for that. With `role: primary` there is no need to wait: only one backend
-	 * can pass, and the active one does. */
-	if (hf_backend_awaits_check(preferred) && pool->role != HF_CONFIG_ROLE_PRIMARY)
-		return NULL;
-	return active;
+/* A node that serves clients also gives a restored entry its original version back, so that it is
+ * live, but overrules no later decision. */
+void hf_health_update_preferred(struct hf_health *h, const struct hf_config_pool *pool,
+				const struct hf_backend_status *statuses, uint32_t count,
+				bool has_clients, struct hf_ms now)
+{
+	const struct preference preference = read_preference(h->store, pool);
+	const struct hf_backend_status *active = find_active(statuses, count);
+	const uint64_t version = read_version(h->store, pool->name);
+
+	if (!has_no_preemption(pool))
+		return;
+	if (active &&
+	    is_replaced(find_matching_status(&preference, statuses, count) ?: statuses, pool))
+		hf_health_set_preferred(h, pool->name, &active->member, now);
+	else if (has_clients && version < HF_STAMP_EPOCH_MS)
+		publish_preference(h, pool->name, preference, HF_STAMP_EPOCH_MS + version, now);
 }

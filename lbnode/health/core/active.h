@@ -13,9 +13,6 @@
  * A node that restarts may have an outdated entry on disk, which must not undo such a failover. So
  * in a pool without preemption, a **restored** entry gets a version below that of all **live**
  * entries, which running nodes have published.
- *
- * The hf_active_build_*() functions fill `out` with an entry; the caller sets its author and
- * publishes it.
  */
 #ifndef HF_LBNODE_HEALTH_ACTIVE_H
 #define HF_LBNODE_HEALTH_ACTIVE_H
@@ -34,11 +31,6 @@ bool hf_active_is_explicit(const struct hf_kv_store *store, const struct hf_conf
 /* Returns the pool's KV entry, or NULL. */
 const struct hf_kv_entry *hf_active_find_entry(const struct hf_kv_store *store, const char *pool);
 
-/* Builds an entry that names this member as the pool's preferred backend. The caller sets its
- * version. */
-void hf_active_build_entry(struct hf_health_kv_buf *out, const char *pool,
-			   const struct hf_pool_member *member);
-
 /* Whether the KV entry is one that names a pool's preferred backend. */
 bool hf_is_active_entry(const struct hf_kv_entry *entry);
 
@@ -47,32 +39,5 @@ bool hf_is_active_entry(const struct hf_kv_entry *entry);
  * renamed. */
 bool hf_active_yields_to_live_entry(const struct hf_kv_entry *entry,
 				    const struct hf_config *config);
-
-/* In a pool without preemption, builds a live entry if the store has only a restored one, or none.
- * Returns whether it did. The entry gets back its original version, so that it overrules no later
- * decision. Call it on a node that serves clients. */
-bool hf_active_build_renewal(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			     const struct hf_config_pool *pool);
-
-/* In a pool without preemption, builds an entry that names the currently active backend. Does so
- * only if the stored entry names no member of the pool, or has an outdated name or address for that
- * backend. Returns whether it built one. */
-bool hf_active_build_for_current(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 const struct hf_config_pool *pool,
-				 const struct hf_backend_status *statuses, uint32_t count);
-
-/* Builds the entry that keeps the same backend preferred after a configuration edit. `old` and
- * `next` are the pool before and after the edit. Returns false if no entry is needed. */
-bool hf_active_build_after_edit(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				const struct hf_pool_members *old,
-				const struct hf_pool_members *next);
-
-/* In a pool without preemption, returns the backend that has taken over from the preferred one, and
- * so should be preferred from now on; or NULL. Also returns NULL if only this node finds the
- * preferred backend down, since this node may be cut off from the network. */
-const struct hf_backend_status *hf_active_find_successor(const struct hf_kv_store *store,
-							 const struct hf_config_pool *pool,
-							 const struct hf_backend_status *statuses,
-							 uint32_t count);
 
 #endif

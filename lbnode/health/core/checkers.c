@@ -18,10 +18,8 @@
 
 bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key)
 {
-	return hf_member_kv_find(h->store, (struct hf_member_kv_key){ HF_KV_CHECKER_REQUEST,
-								      member_key, 0 }) ||
-	       hf_member_kv_find(h->store,
-				 (struct hf_member_kv_key){ HF_KV_REMOVED_BACKEND, member_key, 0 });
+	return hf_member_kv_find(h->store, HF_KV_CHECKER_REQUEST, member_key, 0) ||
+	       hf_member_kv_find(h->store, HF_KV_REMOVED_BACKEND, member_key, 0);
 }
 
 /* Returns the node's refusal to check the member, or NULL. A refusal's body is one byte, or empty
@@ -29,8 +27,8 @@ bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key)
 static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_t member_key,
 					      uint64_t node)
 {
-	const struct hf_kv_entry *entry = hf_member_kv_find(
-		h->store, (struct hf_member_kv_key){ HF_KV_LACKS_BACKEND, member_key, node });
+	const struct hf_kv_entry *entry =
+		hf_member_kv_find(h->store, HF_KV_LACKS_BACKEND, member_key, node);
 
 	return entry && entry->body_length ? entry : NULL;
 }
@@ -38,8 +36,9 @@ static const struct hf_kv_entry *find_refusal(const struct hf_health *h, uint64_
 /* Fills in the member's checkers, and returns their number. Skips other nodes that have refused to
  * check the member because they lack it. Also skips nodes that lack contact with its pool, unless
  * all do. `pool` is NULL if this node lacks the member. */
-uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
-			    const struct hf_pool_health *pool, uint64_t checkers[HF_CHECKERS_MAX])
+static uint32_t select_checkers(const struct hf_health *h, uint64_t member_key,
+				const struct hf_pool_health *pool,
+				uint64_t checkers[HF_CHECKERS_MAX])
 {
 	const bool is_requested =
 		h->has_checker_requests && hf_checkers_are_requested(h, member_key);
@@ -58,11 +57,27 @@ uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
 			     : hf_checkers_by_score(nodes, count, member_key, checkers);
 }
 
+/* Fills in the target's checkers, and returns their number. With `through: local`, the backend's
+ * own node is the only checker while it is in the cluster. */
+uint32_t hf_checkers_find(const struct hf_health *h, const struct hf_health_target *t,
+			  uint64_t checkers[HF_CHECKERS_MAX])
+{
+	if (hf_health_is_self_checked(t)) {
+		checkers[0] = hf_shared_self_id(h->shared);
+		return 1;
+	}
+	checkers[0] = hf_health_probes_host_only(t) ? hf_self_checker_read(h->store, t->key) : 0;
+	for (uint32_t i = 0; checkers[0] && i < h->node_count; i++)
+		if (h->nodes[i] == checkers[0])
+			return 1;
+	return select_checkers(h, t->key, t->pool_health, checkers);
+}
+
 static bool is_checker(const struct hf_health *h, uint64_t member_key)
 {
 	uint64_t checkers[HF_CHECKERS_MAX];
 
-	for (uint32_t i = hf_checkers_select(h, member_key, NULL, checkers); i-- > 0;)
+	for (uint32_t i = select_checkers(h, member_key, NULL, checkers); i-- > 0;)
 		if (checkers[i] == hf_shared_self_id(h->shared))
 			return true;
 	return false;
@@ -128,7 +143,7 @@ static void publish_requests(struct hf_health *h, uint32_t count, struct hf_ms n
 
 		if (!t->pool_health->members->may_differ || t->member->is_removed)
 			continue;
-		existing = hf_member_kv_find(h->store, key);
+		existing = hf_member_kv_find(h->store, key.kind, key.member, 0);
 		/* Skip a request that needs no refresh yet, and a new one beyond the limit. */
 		if (hf_health_is_entry_fresh(existing, hf_shared_stamp(h->shared, now)) ||
 		    (!existing && count++ >= MEMBER_ENTRIES_MAX))

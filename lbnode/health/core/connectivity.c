@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * Handles what this node learns about its own connectivity: the list of nodes, the loss and return
- * of single nodes, answers from backends and neighbours, and clients' packets.
- *
- * A node is **cut off** if it has lost other nodes and no backend has answered since
- * (self_isolation.h). Failed checks from that time say nothing about the **targets** (backends with
- * a health check). So when the node is connected again, they are discarded or must be repeated. A
- * target is **silent** if it gives no answer at all.
- */
+/* Records what this node learns about its own network, for cut_off.c. Failed probes from a time in
+ * which it was cut off or isolated are discarded, or must be repeated. */
 #include <string.h>
+#include <sys/param.h>
 
-#include "lbnode/health/core/fast_fail.h"
 #include "lbnode/health/core/internal.h"
+
+#define PARTITION_HEAL_MS 1000 /* time for hosts to find each other again after a partition */
 
 /* Restarts the checks that began to fail at `since` or later. This node was cut off then, so those
  * failures say nothing about backends. */
@@ -29,31 +24,51 @@ static void discard_failures_since(struct hf_health *h, struct hf_ms since, stru
 	h->callbacks.on_change(h->context);
 }
 
-static void on_node_count_change(struct hf_health *h, struct hf_ms now)
+/* Returns whether this node was isolated until now. */
+static bool end_isolation(struct hf_own_network *n, struct hf_ms now)
 {
-	if (hf_self_isolation_set_node_count(&h->isolation, h->node_count, now))
-		discard_failures_since(h, h->isolation.last_backend_reply, now);
-	hf_voting_update_all(h, now);
+	if (!n->is_isolated)
+		return false;
+	n->is_isolated = n->has_neighbour = false;
+	n->connected_since = now;
+	return true;
 }
 
-/* Makes this node the only checker of all targets, because syncd is away or reports no nodes. */
-void hf_connectivity_set_alone(struct hf_health *h, struct hf_ms now)
+void hf_health_set_all_nodes_suspect(struct hf_health *h, bool are_suspect, struct hf_ms now)
 {
-	h->alone_at.ms = HF_NEVER;
-	h->nodes[0] = hf_shared_self_id(h->shared);
-	h->node_count = 1;
-	on_node_count_change(h, now);
+	h->network.suspects_all_nodes = are_suspect;
+	if (hf_cut_off_is_alone(h))
+		return;
+	end_isolation(&h->network, now);
+	h->network.may_lack_neighbour = false;
 }
 
 void hf_health_set_nodes(struct hf_health *h, const uint64_t *nodes, uint32_t count,
 			 struct hf_ms now)
 {
-	h->node_count = count < HF_HEALTH_NODES_MAX ? count : HF_HEALTH_NODES_MAX;
-	memcpy(h->nodes, nodes, h->node_count * sizeof(*nodes));
-	if (h->node_count)
-		on_node_count_change(h, now);
-	else
-		hf_connectivity_set_alone(h, now);
+	struct hf_own_network *n = &h->network;
+	const uint32_t old_count = h->node_count;
+	/* syncd repeats its list, and updating thousands of targets takes long. */
+	const bool is_repetition = count == old_count && !n->nodes_before_loss &&
+				   memcmp(h->nodes, nodes, count * sizeof(*nodes)) == 0;
+
+	h->node_count = count ? MIN(count, HF_HEALTH_NODES_MAX) : 1;
+	if (count) {
+		memcpy(h->nodes, nodes, h->node_count * sizeof(*nodes));
+	} else {
+		h->nodes[0] = hf_shared_self_id(h->shared);
+		h->alone_at.ms = HF_NEVER;
+	}
+	hf_health_set_all_nodes_suspect(h, n->suspects_all_nodes, now);
+	n->is_isolated |= h->node_count == 1 && old_count > 1;
+	if (h->node_count < old_count)
+		n->nodes_before_loss = MAX(n->nodes_before_loss, old_count);
+	if (n->nodes_before_loss && h->node_count >= n->nodes_before_loss) {
+		n->nodes_before_loss = 0;
+		discard_failures_since(h, n->last_backend_reply, now);
+	}
+	if (!is_repetition)
+		hf_voting_update_all(h, now);
 }
 
 /* Restarts the check of a silent target when the node on the same machine is back, since the
@@ -61,8 +76,8 @@ void hf_health_set_nodes(struct hf_health *h, const uint64_t *nodes, uint32_t co
  * handles all targets together instead. */
 static void discard_silence(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	if (!t->is_checked_here || !t->failover.is_silent || h->isolation.nodes_before_loss ||
-	    !hf_withheld_is_down_locally(hf_voting_withhold_reason(h, t, now)))
+	if (!t->is_checked_here || !t->failover.is_silent || h->network.nodes_before_loss ||
+	    hf_cut_off_doubt(h, t, now) < HF_DOUBT_CUT_OFF)
 		return;
 	hf_health_cancel_probe(h, t);
 	hf_voting_start_checking(h, t, now);
@@ -108,7 +123,11 @@ static bool fails_without_verdict(const struct hf_health *h, const struct hf_hea
  * they count. */
 static void on_packet_from_host(struct hf_health *h, bool is_neighbour, struct hf_ms now)
 {
-	if (!hf_self_isolation_on_receive(&h->isolation, is_neighbour, now))
+	const bool was_isolated = end_isolation(&h->network, now);
+
+	h->network.last_received = now;
+	h->network.has_neighbour |= is_neighbour;
+	if (!was_isolated)
 		return;
 	for (struct hf_health_target *t = h->targets; t < h->targets + h->target_count; t++)
 		if (t->failover.is_silent && !hf_rise_fall_is_up(&t->check) &&
@@ -116,32 +135,42 @@ static void on_packet_from_host(struct hf_health *h, bool is_neighbour, struct h
 			hf_voting_require_recheck(h, t, 0, now);
 }
 
-bool hf_health_needs_neighbour_probes(const struct hf_health *h)
-{
-	return h->is_failover_delay_running && hf_self_isolation_is_alone(&h->isolation);
-}
-
-void hf_health_set_all_nodes_suspect(struct hf_health *h, bool are_suspect, struct hf_ms now)
-{
-	hf_self_isolation_set_all_suspect(&h->isolation, are_suspect, now);
-}
-
 void hf_health_on_neighbour_reply(struct hf_health *h, struct hf_ms now)
 {
 	on_packet_from_host(h, true, now);
 }
 
-/* Records that this node's network works. If the node was cut off until now, discards the failures
- * from that time. */
-void hf_connectivity_confirm(struct hf_health *h, struct hf_ms now)
+/* Records proof that this node's network works. Returns whether it was cut off until now. */
+static bool confirm_network(struct hf_health *h, struct hf_ms now)
 {
-	const struct hf_ms last_reply = h->isolation.last_backend_reply;
+	const bool was_cut_off = h->network.nodes_before_loss;
 
+	h->network.nodes_before_loss = 0;
+	h->network.last_backend_reply = now;
 	on_packet_from_host(h, false, now);
-	if (!hf_self_isolation_on_backend_reply(&h->isolation, now))
+	return was_cut_off;
+}
+
+void hf_health_on_backend_answer(struct hf_health *h, struct hf_ms now)
+{
+	const struct hf_ms last_reply = h->network.last_backend_reply;
+
+	if (!confirm_network(h, now))
 		return;
 	discard_failures_since(h, last_reply, now);
 	hf_voting_update_all(h, now);
+}
+
+/* Withholds the vote while the cluster may be split. After that, the partition may just have
+ * healed, so the backend must fail once more. */
+void hf_connectivity_update_split(struct hf_health *h, struct hf_health_target *t,
+				  bool may_be_split, struct hf_ms now)
+{
+	if (t->awaits_clients && !may_be_split)
+		hf_voting_require_recheck(h, t, MIN(t->pool->failover_delay_ms, PARTITION_HEAL_MS),
+					  now);
+	t->awaits_clients = may_be_split;
+	h->any_target_awaits_clients |= may_be_split;
 }
 
 /* Requires a recheck of all failing targets, once clients' packets show that this node is no longer
@@ -166,11 +195,13 @@ void hf_health_on_client_traffic(struct hf_health *h, bool is_backend, struct hf
 {
 	bool was_cut_off;
 
-	hf_split_brain_on_client_traffic(h, now);
+	h->network.last_client_traffic = now;
+	for (uint32_t i = 0; h->any_target_awaits_clients && i < h->target_count; i++)
+		hf_connectivity_update_split(h, &h->targets[i], false, now);
+	h->any_target_awaits_clients = false;
 	if (!is_backend)
 		return;
-	was_cut_off = hf_self_isolation_on_backend_reply(&h->isolation, now);
-	on_packet_from_host(h, false, now);
+	was_cut_off = confirm_network(h, now);
 	if (was_cut_off) {
 		recheck_failures(h, now);
 		h->callbacks.on_change(h->context);

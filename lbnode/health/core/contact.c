@@ -16,8 +16,7 @@ _Static_assert(sizeof(struct hf_contacts) <= HF_KV_BODY_MAX, "it is the body of 
 
 static const struct hf_kv_entry *find_entry(const struct hf_health *h, uint64_t node)
 {
-	const struct hf_kv_entry *entry =
-		hf_member_kv_find(h->store, (struct hf_member_kv_key){ HF_KV_CONTACTS, node, 0 });
+	const struct hf_kv_entry *entry = hf_member_kv_find(h->store, HF_KV_CONTACTS, node, 0);
 
 	return entry && entry->body_length == sizeof(struct hf_contacts) ? entry : NULL;
 }
@@ -78,13 +77,9 @@ static bool collect_contacts(struct hf_health *h, const struct hf_pool_health *p
 static bool is_answer_missing(const struct hf_health *h, const struct hf_health_target *t,
 			      const struct hf_contacts *others)
 {
-	struct hf_verdict verdict;
-
-	if (!HAS_BIT(others->answered, t->key) || HAS_BIT(h->contacts.answered, t->key) ||
-	    t->pool->check.through == HF_CONFIG_THROUGH_LOCAL)
-		return false;
-	verdict = hf_verdict_read(h->store, t->key);
-	return hf_verdict_is_up(&verdict);
+	return HAS_BIT(others->answered, t->key) && !HAS_BIT(h->contacts.answered, t->key) &&
+	       t->pool->check.type && t->pool->check.through != HF_CONFIG_THROUGH_LOCAL &&
+	       hf_stored_verdict_is_up(h->store, t->key);
 }
 
 static void find_unreached(struct hf_health *h, struct hf_pool_health *p,
@@ -148,13 +143,13 @@ bool hf_health_update_contacts(struct hf_health *h, const struct hf_contact_inpu
 			       struct hf_ms now)
 {
 	const uint32_t count = h->is_configured ? h->members->config->pool_count : 0;
-	const bool did_lack = h->lacks_contact;
+	const bool did_lack = h->summary.lacks_contact;
 	struct hf_contacts others = { 0 };
 	const bool can_compare = read_others(h, in, &others) && in->has_fetched;
 	bool has_changed = false;
 
 	h->contacts = (struct hf_contacts){ 0 };
-	h->lacks_contact = false;
+	h->summary.lacks_contact = false;
 	for (struct hf_pool_health *p = h->pools; p < h->pools + count; p++)
 		p->has_contacts = collect_contacts(h, p, in, &others);
 	for (struct hf_pool_health *p = h->pools; p < h->pools + count; p++) {
@@ -163,27 +158,24 @@ bool hf_health_update_contacts(struct hf_health *h, const struct hf_contact_inpu
 			find_unreached(h, p, &others, now);
 		if (p->contact.unreached)
 			SET_BIT(h->contacts.lacking, p->hash);
-		h->lacks_contact |= !!p->contact.unreached;
+		h->summary.lacks_contact |= !!p->contact.unreached;
 		p->contact.is_earned |= can_compare && p->has_contacts && !p->contact.unreached;
 		p->is_lacked_somewhere = HAS_BIT(others.lacking, p->hash) || p->contact.unreached;
 		has_changed |= update_yielding(p, in->is_ready, now);
 	}
 	publish_contacts(h, now);
-	if (h->lacks_contact || did_lack)
-		hf_health_review_votes(h, now);
+	if (h->summary.lacks_contact || did_lack) {
+		h->withheld_review_at = now;
+		hf_health_wake_at(h, now);
+	}
 	return has_changed;
-}
-
-bool hf_health_lacks_contact(const struct hf_health *h)
-{
-	return h->lacks_contact;
 }
 
 struct hf_pool_contact hf_health_pool_contact(const struct hf_health *h,
 					      const struct hf_config_pool *pool)
 {
 	const uint32_t count =
-		h->lacks_contact && h->is_configured ? h->members->config->pool_count : 0;
+		h->summary.lacks_contact && h->is_configured ? h->members->config->pool_count : 0;
 
 	for (uint32_t i = 0; i < count; i++)
 		if (h->pools[i].members->config == pool)

@@ -28,7 +28,6 @@ struct hf_contact_inputs {
  * second. Returns whether `yields_vips` has changed for a pool. */
 bool hf_health_update_contacts(struct hf_health *health, const struct hf_contact_inputs *inputs,
 			       struct hf_ms now);
-bool hf_health_lacks_contact(const struct hf_health *health);
 /* The result is valid until the members change. */
 struct hf_pool_contact hf_health_pool_contact(const struct hf_health *health,
 					      const struct hf_config_pool *pool);

@@ -1,18 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/health/core/factor_kv.h"
 
-#include "lbnode/health/core/member_kv.h"
-#include "lbnode/health/core/verdict.h"
-
-/* No more members get a factor once the KV store has this many entries, so that health check
- * results always have space. */
-#define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 4)
-
 static const struct hf_kv_entry *find_entry(const struct hf_kv_store *store, enum hf_kv_kind kind,
 					    uint64_t key)
 {
-	const struct hf_kv_entry *entry =
-		hf_member_kv_find(store, (struct hf_member_kv_key){ kind, key, 0 });
+	const struct hf_kv_entry *entry = hf_member_kv_find(store, kind, key, 0);
 
 	return entry && entry->body_length >= sizeof(uint32_t) ? entry : NULL;
 }
@@ -39,20 +31,9 @@ static uint32_t age_of_entry(const struct hf_kv_entry *entry, uint32_t ttl, stru
 static void publish_entry(const struct hf_kv_access *kv, struct hf_member_kv_key key,
 			  uint32_t value, uint32_t ttl)
 {
-	const struct hf_kv_entry entry = {
-		.key = (const uint8_t *)&key,
-		.key_length = hf_member_kv_key_length(&key),
-		.body = (const uint8_t *)&value,
-		.body_length = sizeof(value),
-		.expires = HF_STAMP(kv->stamp.tenths + ttl),
-	};
+	const struct hf_stamp expires = HF_STAMP(kv->stamp.tenths + ttl);
 
-	kv->publish(kv->context, entry, kv->now);
-}
-
-uint64_t hf_factor_pool_key(const char *pool)
-{
-	return hf_health_key(pool, 0);
+	kv->publish(kv->context, hf_member_kv_entry(&key, &value, sizeof(value), expires), kv->now);
 }
 
 struct hf_factor_leader hf_factor_leader(const struct hf_kv_store *store, uint64_t pool_key,
@@ -92,8 +73,6 @@ uint32_t hf_factor_age(const struct hf_kv_store *store, uint64_t member_key, str
 
 void hf_factor_publish(const struct hf_kv_access *kv, uint64_t member_key, uint32_t factor)
 {
-	if (hf_kv_count(kv->store) < KV_COUNT_MAX ||
-	    find_entry(kv->store, HF_KV_FACTOR, member_key))
-		publish_entry(kv, (struct hf_member_kv_key){ HF_KV_FACTOR, member_key, 0 }, factor,
-			      HF_FACTOR_TTL);
+	publish_entry(kv, (struct hf_member_kv_key){ HF_KV_FACTOR, member_key, 0 }, factor,
+		      HF_FACTOR_TTL);
 }

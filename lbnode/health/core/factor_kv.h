@@ -13,7 +13,7 @@
 #ifndef HF_LBNODE_HEALTH_FACTOR_KV_H
 #define HF_LBNODE_HEALTH_FACTOR_KV_H
 
-#include "lbnode/cluster/core/shared_state.h"
+#include "lbnode/health/core/verdict.h"
 
 #define HF_FACTOR_ONE 1000
 #define HF_FACTOR_MIN 200
@@ -28,8 +28,6 @@ struct hf_factor_leader {
 	uint32_t reporting;
 	uint32_t age; /* of its entry, in tenths of a second */
 };
-
-uint64_t hf_factor_pool_key(const char *pool);
 
 struct hf_factor_leader hf_factor_leader(const struct hf_kv_store *store, uint64_t pool_key,
 					 struct hf_stamp stamp);

@@ -6,82 +6,44 @@
 #include <stdio.h>
 #include <string.h>
 
-struct cause_row {
+static const struct {
 	const char *prefix; /* how the cause's text begins */
 	enum hf_failure failure;
+} rows[] = {
+	[HF_CAUSE_OTHER] = { "", HF_FAILURE_OTHER },
+	[HF_CAUSE_SILENT] = { "no answer", HF_FAILURE_SILENCE },
+	[HF_CAUSE_STALLED] = { "accepts connections, but does not answer", HF_FAILURE_SILENCE },
+	/* Its text is that of an errno. */
+	[HF_CAUSE_UNREACHABLE] = { "", HF_FAILURE_SILENCE },
+	[HF_CAUSE_REFUSED] = { "Connection refused", HF_FAILURE_REFUSAL },
+	[HF_CAUSE_STATUS] = { "status", HF_FAILURE_BAD_ANSWER },
+	[HF_CAUSE_BODY] = { "the body does not contain the expected text", HF_FAILURE_BAD_ANSWER },
+	[HF_CAUSE_REPLY] = { "the answer does not contain the expected text",
+			     HF_FAILURE_BAD_ANSWER },
+	[HF_CAUSE_EXIT] = { "the command ended with", HF_FAILURE_COMMAND },
+	[HF_CAUSE_UNABLE] = { "can't run", HF_FAILURE_NOT_RUN },
+	[HF_CAUSE_NODE_AWAY] = { "its host answers, but its node, which checks it, is away",
+				 HF_FAILURE_NOT_RUN },
+	[HF_CAUSE_NO_PROXY] = { "its kube-proxy is no longer healthy", HF_FAILURE_NO_PROXY },
+	[HF_CAUSE_CLIENTS] = { "clients get no answer", HF_FAILURE_OTHER },
+	[HF_CAUSE_HANGING] = { "clients' requests hang", HF_FAILURE_OTHER },
+	[HF_CAUSE_CLOSED] = { "clients' connections are closed without an answer",
+			      HF_FAILURE_OTHER },
+	[HF_CAUSE_EOF] = { "closes the connection without an answer", HF_FAILURE_OTHER },
+	[HF_CAUSE_GRPC_CALL] = { "the gRPC call failed with", HF_FAILURE_OTHER },
+	[HF_CAUSE_NOT_GRPC] = { "the answer is not valid gRPC", HF_FAILURE_OTHER },
+	[HF_CAUSE_NOT_CHECKED] = { "not checked yet", HF_FAILURE_OTHER },
+	[HF_CAUSE_PORTS_CLOSED] = { "no port is open", HF_FAILURE_REFUSAL },
+	[HF_CAUSE_HOST_SILENT] = { "its host does not answer", HF_FAILURE_SILENCE },
 };
 
-/* Returns the code's row, whose prefix is NULL if there is no such code. The table is a switch, so
- * that a code without a row does not compile. */
-static struct cause_row row_of(enum hf_cause_code code)
-{
-	switch (code) {
-	case HF_CAUSE_OTHER:
-		return (struct cause_row){ "", HF_FAILURE_OTHER };
-	case HF_CAUSE_SILENT:
-		return (struct cause_row){ "no answer", HF_FAILURE_SILENCE };
-	case HF_CAUSE_STALLED:
-		return (struct cause_row){ "accepts connections, but does not answer",
-					   HF_FAILURE_SILENCE };
-	case HF_CAUSE_UNREACHABLE: /* its text is that of one of network_errors */
-		return (struct cause_row){ "", HF_FAILURE_SILENCE };
-	case HF_CAUSE_REFUSED:
-		return (struct cause_row){ "Connection refused", HF_FAILURE_REFUSAL };
-	case HF_CAUSE_STATUS:
-		return (struct cause_row){ "status", HF_FAILURE_BAD_ANSWER };
-	case HF_CAUSE_BODY:
-		return (struct cause_row){ "the body does not contain the expected text",
-					   HF_FAILURE_BAD_ANSWER };
-	case HF_CAUSE_REPLY:
-		return (struct cause_row){ "the answer does not contain the expected text",
-					   HF_FAILURE_BAD_ANSWER };
-	case HF_CAUSE_EXIT:
-		return (struct cause_row){ "the command ended with", HF_FAILURE_COMMAND };
-	case HF_CAUSE_UNABLE:
-		return (struct cause_row){ "can't run", HF_FAILURE_NOT_RUN };
-	case HF_CAUSE_NODE_AWAY:
-		return (struct cause_row){
-			"its host answers, but its node, which checks it, is away",
-			HF_FAILURE_NOT_RUN
-		};
-	case HF_CAUSE_NO_PROXY:
-		return (struct cause_row){ "its kube-proxy is no longer healthy",
-					   HF_FAILURE_NO_PROXY };
-	case HF_CAUSE_CLIENTS:
-		return (struct cause_row){ "clients get no answer", HF_FAILURE_OTHER };
-	case HF_CAUSE_HANGING:
-		return (struct cause_row){ "clients' requests hang", HF_FAILURE_OTHER };
-	case HF_CAUSE_CLOSED:
-		return (struct cause_row){ "clients' connections are closed without an answer",
-					   HF_FAILURE_OTHER };
-	case HF_CAUSE_EOF:
-		return (struct cause_row){ "closes the connection without an answer",
-					   HF_FAILURE_OTHER };
-	case HF_CAUSE_GRPC_CALL:
-		return (struct cause_row){ "the gRPC call failed with", HF_FAILURE_OTHER };
-	case HF_CAUSE_NOT_GRPC:
-		return (struct cause_row){ "the answer is not valid gRPC", HF_FAILURE_OTHER };
-	case HF_CAUSE_NOT_CHECKED:
-		return (struct cause_row){ "not checked yet", HF_FAILURE_OTHER };
-	}
-	return (struct cause_row){ NULL, HF_FAILURE_OTHER };
-}
-
-/* These errors mean that the backend was not reached. The list ends with 0. */
-static const int network_errors[] = {
-	EHOSTUNREACH, ENETUNREACH, EHOSTDOWN, ENETDOWN, ETIMEDOUT, EADDRNOTAVAIL, 0,
-};
-
-bool hf_cause_code_is_valid(uint32_t code)
-{
-	return row_of(code).prefix;
-}
+_Static_assert(sizeof(rows) / sizeof(rows[0]) == HF_CAUSE_CODES, "each code needs a row");
 
 struct hf_cause hf_cause_make(enum hf_cause_code code, const char *detail)
 {
 	struct hf_cause cause = { .code = code };
 
-	snprintf(cause.text, sizeof(cause.text), "%s%s", row_of(code).prefix ?: "", detail);
+	snprintf(cause.text, sizeof(cause.text), "%s%s", rows[code].prefix, detail);
 	return cause;
 }
 
@@ -89,9 +51,9 @@ struct hf_cause hf_cause_of_errno(int err)
 {
 	if (err == ECONNREFUSED)
 		return hf_cause_make(HF_CAUSE_REFUSED, "");
-	for (const int *known = network_errors; *known; known++)
-		if (err == *known)
-			return hf_cause_make(HF_CAUSE_UNREACHABLE, strerror(err));
+	if (err == EHOSTUNREACH || err == ENETUNREACH || err == EHOSTDOWN || err == ENETDOWN ||
+	    err == ETIMEDOUT || err == EADDRNOTAVAIL)
+		return hf_cause_make(HF_CAUSE_UNREACHABLE, strerror(err));
 	return hf_cause_make(HF_CAUSE_OTHER, strerror(err));
 }
 
@@ -110,7 +72,7 @@ bool hf_cause_mentions_full_server(const struct hf_cause *cause)
 
 enum hf_failure hf_failure_classify(const struct hf_cause *cause)
 {
-	return row_of(cause->code).failure;
+	return rows[cause->code].failure;
 }
 
 /* A refused connection counts only for a TCP check that expects no answer, whose only way to test a

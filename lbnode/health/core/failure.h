@@ -32,6 +32,10 @@ enum hf_cause_code {
 	HF_CAUSE_GRPC_CALL, /* a grpc-status other than OK, so the service's health is not known */
 	HF_CAUSE_NOT_GRPC,  /* another protocol, or a malformed response */
 	HF_CAUSE_NOT_CHECKED, /* the backend is new, and no check has finished */
+	/* What is known of the server without a check (server.h): */
+	HF_CAUSE_PORTS_CLOSED,
+	HF_CAUSE_HOST_SILENT,
+	HF_CAUSE_CODES,
 };
 
 /* Decisions depend on `code`. `text` is for operators. */
@@ -57,8 +61,6 @@ enum hf_failure {
 struct hf_cause hf_cause_make(enum hf_cause_code code, const char *detail);
 /* Returns the cause for a socket's error. */
 struct hf_cause hf_cause_of_errno(int err);
-/* Whether the number is an enum hf_cause_code. */
-bool hf_cause_code_is_valid(uint32_t code);
 
 /* Whether the connection was refused, or the text quotes a program that says so: a check command,
  * or libcurl. */

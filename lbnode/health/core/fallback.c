@@ -99,12 +99,9 @@ static bool can_stand_in(const struct hf_backend_status *s)
 static int compare_by_use(const void *a, const void *b)
 {
 	const struct hf_backend_status *x = a, *y = b;
-	const bool is_x_unused = x->member.is_removed && !x->is_fallback;
-	const bool is_y_unused = y->member.is_removed && !y->is_fallback;
+	const int by_use = hf_backend_is_unlisted(x) - hf_backend_is_unlisted(y);
 
-	if (is_x_unused != is_y_unused)
-		return is_x_unused - is_y_unused;
-	return memcmp(&x->member.address, &y->member.address, sizeof(x->member.address));
+	return by_use ?: memcmp(&x->member.address, &y->member.address, sizeof(x->member.address));
 }
 
 /* Marks the fallbacks, sorts them in among the discovered members, and returns their number. */

@@ -12,7 +12,7 @@
  *  - A list that shrinks, but still has a usable member, is trusted.
  *  - If the source reports nothing but the configured backends suffice, that is a scale-in.
  *  - If all discovered members are drained, a backup that is up serves instead of fallbacks.
- *  - A member that was drained stays drained.
+ *  - A member that was drained stays drained, and one that an operator has deleted stays out.
  *  - With `role: primary`, a primary that another backend has replaced never serves again.
  *
  * Members that an edit of the configuration has removed while they served are **stand-ins**: they

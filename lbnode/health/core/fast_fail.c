@@ -1,14 +1,23 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Detects a backend's failure faster after the balancer node on the same machine has left the
- * cluster or died. Until `fast_fail_until`, one failed probe (a single health check) can mark the
- * backend down, instead of `fall` failures. If the node has died rather than left, probes also get
- * a short timeout. A target is a backend with a health check. */
-#include "lbnode/health/core/fast_fail.h"
-
+/*
+ * One machine can be both a balancer node and a backend. If the cluster loses such a node, this
+ * module detects the failure of its backend faster. The loss does not prove that the backend is
+ * down, since perhaps only syncd, the node's cluster daemon, has exited. But for a few check
+ * intervals, less evidence is enough.
+ *
+ *     the node     its backend
+ *     is suspect   is probed at once
+ *     has left     is down after one TCP handshake that is refused, or gets no answer
+ *     is dead      is down after one failed probe, whose TCP handshake has a short timeout
+ *     is back      is checked as usual
+ *
+ * Resets of the backend's connections, and a change of the active backend, still wait for
+ * `failover_delay` (failover_delay.c).
+ */
 #include <netinet/in.h>
 #include <sys/param.h>
 
-#include "lbnode/health/core/failover_delay.h"
+#include "lbnode/health/core/internal.h"
 #include "lib/config/check_type.h"
 
 /* For how many check intervals fast failing lasts. */
@@ -35,6 +44,7 @@ static bool begins_with_handshake(const struct hf_health_target *t)
 	       hf_check_traits_of(&t->pool->check).protocol == IPPROTO_TCP;
 }
 
+/* Returns the timeout of the target's next probe, in ms. */
 uint32_t hf_fast_fail_probe_timeout(const struct hf_health_target *t, struct hf_ms now)
 {
 	const uint32_t normal = normal_timeout(t);
@@ -46,16 +56,16 @@ uint32_t hf_fast_fail_probe_timeout(const struct hf_health_target *t, struct hf_
 	return MIN(normal, (t->check.failures ? 0 : t->probe_duration.ms) + HANDSHAKE_MARGIN_MS);
 }
 
-/* Applies the short timeout to the running probe, if there is one (probe_id is not 0). An extra
+/* Applies the short timeout to the running probe, if there is one (its ID is not 0). An extra
  * probe, which only verifies a changed check after a reload, keeps its timeout. */
 static void shorten_probe(struct hf_health_target *t, struct hf_ms now)
 {
 	const uint32_t timeout = hf_fast_fail_probe_timeout(t, now);
 
-	if (!t->probe_id || t->verification.is_extra_probe || timeout >= t->probe_timeout_ms)
+	if (!t->probe.id || t->verification.is_extra_probe || timeout >= t->probe.timeout_ms)
 		return;
-	t->probe_deadline.ms -= t->probe_timeout_ms - timeout;
-	t->probe_timeout_ms = timeout;
+	t->probe.deadline.ms -= t->probe.timeout_ms - timeout;
+	t->probe.timeout_ms = timeout;
 }
 
 void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence presence,
@@ -88,6 +98,7 @@ static bool is_refused_or_silent(const struct hf_cause *cause)
 	return hf_cause_mentions_refusal(cause) || cause->code == HF_CAUSE_SILENT;
 }
 
+/* Returns the rules for counting the probe that has just failed. */
 struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, struct hf_ms now)
 {
 	struct hf_rise_fall_rules rules = t->rules;
@@ -103,11 +114,11 @@ struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, s
  * discards it, schedules a normal probe, and returns true. */
 bool hf_fast_fail_discard_short_probe(struct hf_health_target *t, struct hf_ms now)
 {
-	if (t->probe_timeout_ms >= normal_timeout(t))
+	if (t->probe.timeout_ms >= normal_timeout(t))
 		return false;
 	/* The machine has answered the handshake, so it is alive. */
 	t->has_node_died = false;
-	t->probe_id = 0;
+	t->probe.id = 0;
 	t->check.next_probe = now;
 	return true;
 }

@@ -3,45 +3,29 @@
 #include "lbnode/health/core/grpc.h"
 
 #include <ctype.h>
-#include <inttypes.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
 #include <sys/param.h>
 
 #include "lib/base/format.h"
+#include "proto/grpc_health.pb-c.h"
 
 #define FRAME_HEADER 5 /* bytes */
 
-/* A protobuf field begins with a tag: its number, and its wire type in the lowest three bits. */
-enum wire_type { WIRE_VARINT = 0, WIRE_FIXED64 = 1, WIRE_BYTES = 2, WIRE_FIXED32 = 5 };
-#define SERVICE_TAG (1 << 3 | WIRE_BYTES)
-#define STATUS_TAG  (1 << 3 | WIRE_VARINT)
-
 enum serving_status { UNKNOWN, SERVING, NOT_SERVING, SERVICE_UNKNOWN };
-
-struct cursor {
-	const uint8_t *at, *end;
-};
 
 _Static_assert(HF_CONFIG_GRPC_SERVICE_MAX < 1 << 14, "the length must fit a varint of two bytes");
 
 size_t hf_grpc_encode_request(const char *service, uint8_t out[HF_GRPC_REQUEST_MAX])
 {
-	const size_t length = service ? strnlen(service, HF_CONFIG_GRPC_SERVICE_MAX) : 0;
-	uint8_t *end = out + FRAME_HEADER;
+	Holdfast__GrpcHealthRequest request = HOLDFAST__GRPC_HEALTH_REQUEST__INIT;
 	size_t size;
 
-	if (length) {
-		*end++ = SERVICE_TAG;
-		if (length >= 0x80)
-			*end++ = 0x80 | (length & 0x7f);
-		*end++ = length >= 0x80 ? length >> 7 : length;
-		end = mempcpy(end, service, length);
-	}
-	size = end - out - FRAME_HEADER;
+	request.service = (char *)service;
+	size = holdfast__grpc_health_request__pack(&request, out + FRAME_HEADER);
 	memcpy(out, (uint8_t[FRAME_HEADER]){ 0, 0, 0, size >> 8, size & 0xff }, FRAME_HEADER);
-	return end - out;
+	return FRAME_HEADER + size;
 }
 
 /* If the line begins with `prefix`, copies the rest of it without the blanks around it. */
@@ -76,49 +60,11 @@ bool hf_grpc_add_body(struct hf_grpc_response *r, const void *bytes, size_t leng
 	return r->body_length <= sizeof(r->body);
 }
 
-static bool read_varint(struct cursor *c, uint64_t *value)
-{
-	*value = 0;
-	for (int shift = 0; shift < 64 && c->at < c->end; shift += 7) {
-		*value |= (uint64_t)(*c->at & 0x7f) << shift;
-		if (!(*c->at++ & 0x80))
-			return true;
-	}
-	return false;
-}
-
-static bool skip_bytes(struct cursor *c, uint64_t length)
-{
-	if (length > (size_t)(c->end - c->at))
-		return false;
-	c->at += length;
-	return true;
-}
-
-static bool skip_field(struct cursor *c, uint64_t tag)
-{
-	uint64_t value;
-
-	switch (tag & 7) {
-	case WIRE_VARINT:
-		return read_varint(c, &value);
-	case WIRE_FIXED64:
-		return skip_bytes(c, 8);
-	case WIRE_BYTES:
-		return read_varint(c, &value) && skip_bytes(c, value);
-	case WIRE_FIXED32:
-		return skip_bytes(c, 4);
-	default:
-		return false;
-	}
-}
-
 /* Reads the status from the body. Returns NULL, or what is wrong with the body. */
-static const char *decode_body(const struct hf_grpc_response *r, uint64_t *status)
+static const char *decode_body(const struct hf_grpc_response *r, uint32_t *status)
 {
 	const uint8_t *b = r->body;
-	struct cursor c = { b + FRAME_HEADER, b + r->body_length };
-	uint64_t tag;
+	Holdfast__GrpcHealthResponse *message;
 
 	if (!r->body_length)
 		return "it has no message";
@@ -127,11 +73,12 @@ static const char *decode_body(const struct hf_grpc_response *r, uint64_t *statu
 	if (r->body_length < FRAME_HEADER || b[0] || b[1] || b[2] ||
 	    (size_t)(b[3] << 8 | b[4]) != r->body_length - FRAME_HEADER)
 		return "its body is not exactly one message";
-	*status = UNKNOWN; /* protobuf leaves out a field that is 0 */
-	while (c.at < c.end)
-		if (!read_varint(&c, &tag) || tag >> 3 == 0 ||
-		    !(tag == STATUS_TAG ? read_varint(&c, status) : skip_field(&c, tag)))
-			return "its message is malformed";
+	message = holdfast__grpc_health_response__unpack(NULL, r->body_length - FRAME_HEADER,
+							 b + FRAME_HEADER);
+	if (!message)
+		return "its message is malformed";
+	*status = message->status;
+	holdfast__grpc_health_response__free_unpacked(message, NULL);
 	return NULL;
 }
 
@@ -188,7 +135,7 @@ static struct hf_cause failed_call_cause(const struct hf_grpc_response *r)
 				       message[0] ? ": " : "", message));
 }
 
-static struct hf_cause serving_status_cause(uint64_t status)
+static struct hf_cause serving_status_cause(uint32_t status)
 {
 	static const char *const names[] = {
 		[UNKNOWN] = "UNKNOWN",
@@ -200,7 +147,7 @@ static struct hf_cause serving_status_cause(uint64_t status)
 	return hf_cause_make(HF_CAUSE_STATUS,
 			     status <= SERVICE_UNKNOWN
 				     ? HF_FORMAT(" %s", names[status])
-				     : HF_FORMAT(" %" PRIu64 ", which is not SERVING", status));
+				     : HF_FORMAT(" %u, which is not SERVING", status));
 }
 
 /* Writes why the response is not that of a gRPC server, and returns `out`; or returns NULL. */
@@ -225,14 +172,15 @@ static bool evaluate_response(const struct hf_grpc_response *r, const struct hf_
 {
 	char text[HF_FORMAT_SIZE];
 	const char *fault = r->status_line[0] ? find_protocol_error(r, text) : NULL;
-	uint64_t status;
+	uint32_t status;
 
 	if (r->grpc_status[0] && strcmp(r->grpc_status, "0") != 0) {
 		*cause = failed_call_cause(r);
 		return false;
 	}
-	/* grpc-status ends a response, so an error after it does not count. */
-	if (!fault && (!r->status_line[0] || !r->grpc_status[0])) {
+	/* grpc-status ends a response, so an error after it does not count. A message counts
+	 * without it, since libcurl 7.88 drops the trailers that follow a GOAWAY. */
+	if (!fault && (!r->status_line[0] || (!r->grpc_status[0] && (error || !r->body_length)))) {
 		*cause = error ? *error
 			       : hf_cause_make(HF_CAUSE_NOT_GRPC, ": it has no grpc-status");
 		return false;

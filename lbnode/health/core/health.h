@@ -20,13 +20,14 @@
 
 #include "lbnode/cluster/core/node_presence.h"
 #include "lbnode/cluster/core/shared_state.h"
-#include "lbnode/health/core/self_isolation.h"
 #include "lbnode/health/core/target.h"
 #include "lbnode/health/core/verdict.h"
 #include "lbnode/health/core/weights.h"
 #include "lib/base/time.h"
 
 #define HF_HEALTH_NODES_MAX 256
+/* The time that syncd needs to report unreachable nodes, plus a margin. */
+#define HF_NODE_LOSS_DETECTION_MS 2000
 /* If syncd is disconnected for this long, this node counts as alone in its cluster. */
 #define HF_HEALTH_SYNCD_TIMEOUT_MS 10000
 
@@ -44,13 +45,38 @@ struct hf_health_callbacks {
 	uint32_t (*start_probe)(void *context, uint32_t target);
 	/* Cancels the target's running probe. */
 	struct hf_probe_progress (*cancel_probe)(void *context, uint32_t target);
+	/* Whether the target's running probe has had less than its timeout, because this node has
+	 * kept it waiting. */
+	bool (*is_probe_delayed)(void *context, uint32_t target);
+	void *prober; /* the context of these three; the others get that of hf_health_new() */
+	/* Returns what is known of the target's server. Evidence from before `since` is outdated.
+	 */
+	struct hf_server_view (*observe_server)(void *context,
+						const struct hf_health_target *target,
+						struct hf_ms since);
 	/* Called when a verdict, a weight or an override has changed. */
 	void (*on_change)(void *context);
 };
 
-/* Totals since the start: probes started, failed and not run, and verdicts and votes published. */
-struct hf_health_counters {
+/* The last conflict between two overrides: `winner` replaced `lost`, although the author of
+ * `winner` did not know of `lost`. */
+struct hf_override_conflict {
+	uint64_t count; /* number of conflicts since this node started */
+	struct hf_override lost, winner;
+};
+
+/* What the status and the metrics show. */
+struct hf_health_summary {
+	/* Totals since the start: probes started, failed and not run, and verdicts and votes
+	 * published. */
 	uint64_t probes, failures, not_run, verdicts, votes;
+	uint32_t overdue;	    /* targets that this node fails to check at their interval */
+	struct hf_ms overdue_since; /* from when there have always been some */
+	/* When an override or a pool's preferred backend last changed, through any node; 0: never.
+	 */
+	struct hf_ms last_override_time;
+	struct hf_override_conflict conflict;
+	bool lacks_contact; /* with some pool (contact.h) */
 };
 
 /* Creates the state, and subscribes it to `shared`, which is borrowed. `seed` is any random number.
@@ -88,8 +114,6 @@ typedef bool (*hf_has_flows_fn)(void *context, const struct hf_config_pool *pool
  * second, with the members last passed to hf_health_configure(). */
 void hf_health_update_removed(struct hf_health *health, struct hf_all_members *members,
 			      hf_has_flows_fn has_flows, void *context, struct hf_ms now);
-/* Sets what is known of the UDP ports of the removed member with this key (hf_health_key()). */
-void hf_health_set_udp_ports(struct hf_health *health, uint64_t key, enum hf_udp_ports ports);
 /* Whether a removed member has flows on any node, or can serve as a fallback. */
 bool hf_health_needs_removed(const struct hf_health *health, const char *pool,
 			     const struct hf_pool_member *member, struct hf_ms now);
@@ -99,15 +123,16 @@ bool hf_health_needs_removed(const struct hf_health *health, const char *pool,
  * has returned. */
 void hf_health_restore_members(struct hf_health *health, const struct hf_all_members *members);
 
-/* Sets the IDs of the nodes that run checks, including this one, as syncd reports them. */
+/* Sets the IDs of the nodes that run checks, including this one, as syncd reports them. With
+ * none, this node is the only one. */
 void hf_health_set_nodes(struct hf_health *health, const uint64_t *nodes, uint32_t count,
 			 struct hf_ms now);
 /* Handles the loss or return of the node with this address. A backend on the same machine is then
- * checked at once (fast_fail.h). */
+ * checked at once (fast_fail.c). */
 void hf_health_on_node_presence(struct hf_health *health, const struct hf_address *host,
 				enum hf_presence presence, struct hf_ms now);
 /* Sets whether all other nodes have stopped answering syncd's membership protocol, whether or not
- * they are declared dead yet (self_isolation.h). */
+ * they are declared dead yet (cut_off.c). */
 void hf_health_set_all_nodes_suspect(struct hf_health *health, bool are_suspect, struct hf_ms now);
 /* Sets whether a target is this machine. Answers from such a target do not show that the network
  * works. */
@@ -122,6 +147,9 @@ void hf_health_on_client_traffic(struct hf_health *health, bool is_backend, stru
  * hf_health_on_neighbour_reply(). */
 bool hf_health_needs_neighbour_probes(const struct hf_health *health);
 void hf_health_on_neighbour_reply(struct hf_health *health, struct hf_ms now);
+/* Records that a backend on another machine has just answered, and so that the network works. */
+void hf_health_on_backend_answer(struct hf_health *health, struct hf_ms now);
+
 /* Sets whether this node is connected to its syncd. */
 void hf_health_set_syncd_connected(struct hf_health *health, bool connected, struct hf_ms now);
 
@@ -138,10 +166,8 @@ void hf_health_on_reported_weight(struct hf_health *health, uint32_t target,
  * so the probe is repeated. */
 void hf_health_on_probe_lost(struct hf_health *health, uint32_t target, struct hf_ms now);
 
-/* Whether the backend is up by this node's own checks. Applies to targets that this node checks. */
-bool hf_health_is_locally_up(const struct hf_health_target *target);
 /* Whether this node has lost all other nodes, and no backend has answered since
- * (self_isolation.h). */
+ * (cut_off.c). */
 bool hf_health_has_lost_cluster(const struct hf_health *health);
 /* Whether this node's check has been failing for more than an interval although the verdict is up.
  * This node may then be unable to reach the backend. Reads the latest verdict from the KV store. */
@@ -164,13 +190,6 @@ struct hf_override hf_health_find_override(const struct hf_health *health, const
 /* Returns a drain of the node, or NULL. The pointer is valid until the KV store changes. */
 const struct hf_override *hf_health_find_node_drain(const struct hf_health *health,
 						    const char *node);
-/* The last conflict between two overrides: `winner` replaced `lost`, although the author of
- * `winner` did not know of `lost`. */
-struct hf_override_conflict {
-	uint64_t count; /* number of conflicts since this node started */
-	struct hf_override lost, winner;
-};
-const struct hf_override_conflict *hf_health_last_conflict(const struct hf_health *health);
 /* Publishes that this backend should be the active one of its active/standby pool whenever it can
  * serve (active.h). */
 void hf_health_set_preferred(struct hf_health *health, const char *pool,
@@ -187,9 +206,6 @@ void hf_health_update_preferred(struct hf_health *health, const struct hf_config
 void hf_health_record_active(struct hf_health *health, const struct hf_config_pool *pool,
 			     const struct hf_backend_status *statuses, uint32_t count,
 			     struct hf_ms now);
-/* Returns when an override or a pool's preferred backend last changed, through any node; 0:
- * never. */
-struct hf_ms hf_health_last_override_time(const struct hf_health *health);
 
 /* Does the work that is due: starts probes, times out unanswered ones, and refreshes KV entries. */
 void hf_health_tick(struct hf_health *health, struct hf_ms now);
@@ -198,7 +214,7 @@ struct hf_ms hf_health_deadline(const struct hf_health *health);
 /* Accessors. Targets are indexed from 0. */
 uint32_t hf_health_target_count(const struct hf_health *health);
 const struct hf_health_target *hf_health_target(const struct hf_health *health, uint32_t target);
-const struct hf_health_counters *hf_health_counters(const struct hf_health *health);
+const struct hf_health_summary *hf_health_summary(const struct hf_health *health);
 /* Returns the target with this key (hf_health_key()), or NULL if no member with a health check has
  * that key. */
 const struct hf_health_target *hf_health_find_target(const struct hf_health *health, uint64_t key);

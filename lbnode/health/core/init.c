@@ -12,18 +12,18 @@ static bool on_entry_merged(void *context, const struct hf_kv_entry *entry, bool
 {
 	struct hf_health *h = context;
 	struct hf_health_target *t;
-	uint64_t key;
+	struct hf_member_kv_key key;
 
 	hf_checkers_handle_entry(h, entry, now);
 	if (hf_kv_is_override(entry->key[0]) || hf_is_active_entry(entry))
-		h->last_override_time = now;
-	/* Only verdicts, and the votes from which they result, have a member's key. */
-	if (!hf_health_kv_member_key(entry, &key))
-		return hf_is_reported_weight_entry(entry) || entry->key[0] == HF_KV_SLOW_START ||
+		h->summary.last_override_time = now;
+	if (!hf_member_kv_key_parse(entry, HF_KV_VERDICT, &key) &&
+	    !hf_member_kv_key_parse(entry, HF_KV_VOTE, &key))
+		return entry->key[0] == HF_KV_WEIGHT || entry->key[0] == HF_KV_SLOW_START ||
 		       entry->key[0] == HF_KV_FACTOR ||
 		       (entry->key[0] == HF_KV_FACTOR_LEADER && is_new_key) ||
 		       (entry->key[0] == HF_KV_REMOVED_BACKEND && is_new_key);
-	t = hf_health_lookup_target(h, key);
+	t = hf_health_lookup_target(h, key.member);
 	if (t)
 		hf_voting_update(h, t, now);
 	return true;
@@ -40,7 +40,7 @@ static bool on_entry_restored(void *health, const struct hf_kv_entry *entry,
 			      const struct hf_config *config)
 {
 	if (entry->key[0] == HF_KV_VERDICT)
-		hf_restore_add_verdict(health, entry);
+		hf_kv_put(((struct hf_health *)health)->restored_verdicts, entry);
 	return hf_active_yields_to_live_entry(entry, config);
 }
 
@@ -85,7 +85,8 @@ struct hf_health *hf_health_new(struct hf_shared_state *shared,
 	h->next_weight_change.tenths = UINT32_MAX;
 	h->nodes[0] = hf_shared_self_id(shared);
 	h->node_count = 1;
-	h->isolation = hf_self_isolation_init(now);
+	/* A starting node counts as cut off, until a second node or a backend answers. */
+	h->network = (struct hf_own_network){ .nodes_before_loss = 2, .last_backend_reply = now };
 	h->withheld_review_at.ms = HF_NEVER;
 	h->alone_at.ms = HF_NEVER;
 	h->last_housekeeping = h->deadline = now;

@@ -33,16 +33,11 @@ struct hf_health_target *hf_health_lookup_target(const struct hf_health *h, uint
 			       : NULL;
 }
 
-bool hf_health_is_member_checked(const struct hf_pool_members *pool, uint32_t i)
-{
-	return pool->config->check.type && !pool->member[i].is_unchecked;
-}
-
 void hf_health_cancel_probe(struct hf_health *h, struct hf_health_target *t)
 {
-	if (t->probe_id)
-		h->callbacks.cancel_probe(h->context, t - h->targets);
-	t->probe_id = 0;
+	if (t->probe.id)
+		h->callbacks.cancel_probe(h->callbacks.prober, t - h->targets);
+	t->probe.id = 0;
 }
 
 /* Returns when the member with this key last left its pool, or 0 if it has not done so recently. */
@@ -61,13 +56,6 @@ void hf_health_wake_at(struct hf_health *h, struct hf_ms at)
 {
 	if (at.ms < h->deadline.ms)
 		h->deadline = at;
-}
-
-/* Has all votes evaluated again in the next tick, which is due at once. */
-void hf_health_review_votes(struct hf_health *h, struct hf_ms now)
-{
-	h->withheld_review_at = now;
-	hf_health_wake_at(h, now);
 }
 
 /* Schedules a tick for the next step of a slow start, unless none is due (UINT32_MAX). `stamp` is
@@ -108,32 +96,24 @@ void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key
 				    const void *body, uint16_t length, uint32_t ttl,
 				    struct hf_ms now)
 {
-	const struct hf_kv_entry entry = {
-		.key = (const uint8_t *)&key,
-		.key_length = hf_member_kv_key_length(&key),
-		.body = body,
-		.body_length = length,
-		.expires = HF_STAMP(hf_shared_stamp(h->shared, now).tenths + ttl),
-	};
+	const struct hf_stamp expires = HF_STAMP(hf_shared_stamp(h->shared, now).tenths + ttl);
 
-	hf_shared_publish(h->shared, entry, now);
+	hf_shared_publish(h->shared, hf_member_kv_entry(&key, body, length, expires), now);
+}
+
+void hf_health_publish_verdict(struct hf_health *h, uint64_t key, const struct hf_verdict *verdict,
+			       struct hf_stamp stamp)
+{
+	struct hf_health_kv_buf buf;
+
+	hf_verdict_build(&buf, key, verdict, stamp);
+	hf_shared_put_and_send(h->shared, &buf.entry);
 }
 
 /* Whether the entry exists and has more than half of its TTL left, so that it needs no refresh. */
 bool hf_health_is_entry_fresh(const struct hf_kv_entry *entry, struct hf_stamp stamp)
 {
 	return entry && entry->expires.tenths > stamp.tenths + MEMBER_ENTRY_TTL / 2;
-}
-
-bool hf_health_is_locally_up(const struct hf_health_target *t)
-{
-	return hf_rise_fall_is_up(&t->check);
-}
-
-/* Whether this node has lost all other nodes, and no backend has answered since. */
-bool hf_health_has_lost_cluster(const struct hf_health *h)
-{
-	return h->isolation.nodes_before_loss && h->isolation.node_count == 1;
 }
 
 /* Whether this node's own result has differed from the verdict for longer than the other nodes need
@@ -145,33 +125,20 @@ bool hf_health_disagrees_with_verdict(const struct hf_health_target *t,
 	const uint32_t grace =
 		checks * hf_rise_fall_max_period(&t->rules) / HF_STAMP_MS + HF_STAMPS_PER_SECOND;
 
-	return hf_health_is_locally_up(t) != hf_verdict_is_up(verdict) &&
+	return hf_rise_fall_is_up(&t->check) != hf_verdict_is_up(verdict) &&
 	       hf_stamp_age(t->result_since, stamp).tenths > grace &&
 	       hf_stamp_age(verdict->since, stamp).tenths > grace;
 }
 
-/* Whether this node's check has failed for at most an interval and a second. That is too early to
- * blame this node: if the backend is at fault, the other nodes' checks are about to fail too. */
-static bool has_just_failed(const struct hf_health_target *t, struct hf_stamp stamp)
-{
-	return hf_stamp_age(t->result_since, stamp).tenths <=
-	       hf_rise_fall_max_period(&t->rules) * HF_STAMPS_PER_SECOND / 1000 +
-		       HF_STAMPS_PER_SECOND;
-}
-
-/* Whether this node's check keeps failing although the cluster finds the backend up. */
+/* Within an interval and a second, it is too early to blame this node: if the backend is at fault,
+ * the other nodes' checks are about to fail too. */
 bool hf_health_keeps_failing_here(const struct hf_health *h, const struct hf_health_target *t,
 				  struct hf_ms now)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
+	const uint32_t grace = (hf_rise_fall_max_period(&t->rules) + 1000) / HF_STAMP_MS;
 
-	return hf_verdict_is_up(&verdict) && !hf_health_is_locally_up(t) &&
-	       !has_just_failed(t, hf_shared_stamp(h->shared, now));
-}
-
-struct hf_ms hf_health_last_override_time(const struct hf_health *h)
-{
-	return h->last_override_time;
+	return hf_stored_verdict_is_up(h->store, t->key) && !hf_rise_fall_is_up(&t->check) &&
+	       hf_stamp_age(t->result_since, hf_shared_stamp(h->shared, now)).tenths > grace;
 }
 
 uint32_t hf_health_target_count(const struct hf_health *h)
@@ -189,7 +156,7 @@ const struct hf_health_target *hf_health_find_target(const struct hf_health *h, 
 	return hf_health_lookup_target(h, key);
 }
 
-const struct hf_health_counters *hf_health_counters(const struct hf_health *h)
+const struct hf_health_summary *hf_health_summary(const struct hf_health *h)
 {
-	return &h->counters;
+	return &h->summary;
 }

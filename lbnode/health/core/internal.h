@@ -9,23 +9,27 @@
  *
  *   init.c                creates the state, and handles entries and the clock of the cluster
  *   pool_status.c         collects the inputs of a pool's weights
- *   preferred.c           publishes the preferred backend of an active/standby pool
  *   schedule.c            when probes start and time out, and how their results count
  *   targets.c             which backends have checks, and what they retain when members change
+ *   active.c              which backend of an active/standby pool is preferred
  *   outage_guard.c        which drains and disables are refused
  *   override_renames.c    how overrides move with servers that are renamed
+ *   override_pruning.c    which overrides are forgotten
  *   override_lifecycle.c  how overrides (drains, disables, weights) are created, merged and ended
  *   undrain.c             detects that a backend's drain has ended
  *   connectivity.c        which failures are discarded because this node was cut off
- *   split_brain.c         when a standby machine may declare the active one down
  *   pool_silence.c        why no failover happens while a whole pool gives no answer
  *   voting.c              when this node checks a backend, and publishes a vote or a verdict
+ *   probe_plan.c          the results of probes that need not be sent
  *   pending.c             when a backend that is new, or back from a drain, gets clients
  *   slow_start.c          when a discovered backend's slow start begins
  *   verification.c        whether a new or changed check passes on this node
  *   restore.c             the verdicts from before a restart
  *   removed_members.c     which removed backends are still needed
  *   stand_ins.c           which removed backends may stand in for new ones
+ *   fast_fail.c           how the loss of a node speeds up the check of its machine
+ *   failover_delay.c      when failures justify a failover
+ *   cut_off.c             whether this node is at fault, or the backend
  *   checkers.c            which nodes check a backend
  *   contact.c             which nodes have reached a pool
  *   internal.c            what all of them use
@@ -34,7 +38,6 @@
 #define HF_LBNODE_HEALTH_INTERNAL_H
 
 #include "lbnode/health/core/health.h"
-#include "lbnode/health/core/member_kv.h"
 #include "lbnode/health/core/override_index.h"
 #include "lib/config/edit.h"
 
@@ -67,6 +70,33 @@ struct hf_contacts {
 	uint8_t lacking[64];
 };
 
+/* How much a node raises an override's version when it corrects its dates, or marks it as expired.
+ * An operator's next decision raises it by HF_KV_VERSION_STEP, which is more, and so always
+ * wins. */
+#define HF_VERSION_BUMP_REDATED 1
+#define HF_VERSION_BUMP_EXPIRED (HF_KV_VERSION_STEP / 2)
+
+/* What the last review of all overrides has found (override_lifecycle.c). */
+struct hf_override_review {
+	uint64_t digest;     /* of their entries */
+	struct hf_stamp due; /* when the first one expires */
+	bool was_clock_trusted;
+};
+
+/* The evidence about this node's own network (cut_off.c). */
+struct hf_own_network {
+	uint32_t nodes_before_loss; /* 0: this node is not cut off */
+	struct hf_ms last_backend_reply, last_client_traffic;
+	struct hf_ms last_received; /* from any host other than a node */
+	bool is_isolated;
+	struct hf_ms connected_since; /* when this node last stopped being isolated */
+	bool has_neighbour;	      /* a neighbour has answered since then */
+	/* Neighbours have already failed to answer once while this node was alone, so there may be
+	 * none that answers probes. */
+	bool may_lack_neighbour;
+	bool suspects_all_nodes; /* no other node answers, although not all are declared dead yet */
+};
+
 struct hf_health {
 	struct hf_health_callbacks callbacks;
 	void *context;
@@ -75,21 +105,20 @@ struct hf_health {
 	/* Verdicts loaded from disk; they are not shared with other nodes. */
 	struct hf_kv_store *restored_verdicts;
 	struct hf_override_index overrides;
-	uint32_t ended_drains;	 /* tombstones of drains in the store, at the last count */
+	struct hf_override_review review;
+	struct hf_ms next_pruning;
 	uint64_t latest_version; /* highest version of all overrides */
 	/* The IDs of all nodes that run checks. */
 	uint64_t nodes[HF_HEALTH_NODES_MAX];
 	uint32_t node_count;
-	struct hf_self_isolation isolation;
+	struct hf_own_network network;
 	/* When to evaluate votes again that are withheld until this node's connectivity is
 	 * confirmed; HF_NEVER: none is due. */
 	struct hf_ms withheld_review_at;
 	/* Some target gives no answer, and its `failover_delay` has not passed. */
 	bool is_failover_delay_running;
-	/* Some target may have any_target_awaits_clients set (split_brain.c). */
-	bool any_target_awaits_clients;
-	struct hf_ms last_client_traffic; /* when clients' packets last arrived */
-	bool has_checker_requests;	  /* the store had requests for checkers at the last tick */
+	bool any_target_awaits_clients; /* false: none does */
+	bool has_checker_requests;	/* the store had requests for checkers at the last tick */
 	bool is_syncd_connected;
 	/* When this node will count as alone, unless syncd, the cluster daemon, reconnects;
 	 * HF_NEVER: no such timeout is running. */
@@ -99,9 +128,10 @@ struct hf_health {
 	uint32_t target_count;
 	struct hf_pool_health *pools;
 	struct hf_contacts contacts;
-	bool lacks_contact;   /* with some pool */
-	bool is_configured;   /* hf_health_configure() has created the targets */
-	uint32_t next_target; /* index of the target at which the next tick starts */
+	bool is_configured;	/* hf_health_configure() has created the targets */
+	bool has_verifications; /* false: no extra probe runs or is due */
+	uint32_t next_target;	/* index of the target at which the next tick starts */
+	uint32_t ticks;
 	struct departure departures[DEPARTURES_MAX]; /* ring of the most recent departures */
 	uint32_t next_departure;
 	struct hf_ms started_at; /* when this node started */
@@ -111,10 +141,9 @@ struct hf_health {
 	struct hf_stamp next_weight_change;
 	struct hf_ms reloaded_at; /* when the configuration last changed; 0: never */
 	/* `deadline` is when hf_health_tick() must run next. */
-	struct hf_ms deadline, last_housekeeping, last_override_time;
-	struct hf_override_conflict conflict;
+	struct hf_ms deadline, last_housekeeping;
 	uint64_t rand_state;
-	struct hf_health_counters counters;
+	struct hf_health_summary summary;
 };
 
 /* internal.c */
@@ -122,29 +151,33 @@ uint32_t hf_health_random(struct hf_health *h);
 /* Compares two targets by their keys, for qsort() and bsearch(). */
 int hf_health_compare_targets(const void *a, const void *b);
 struct hf_health_target *hf_health_lookup_target(const struct hf_health *h, uint64_t key);
-/* Whether the pool's i-th member has a health check. */
-bool hf_health_is_member_checked(const struct hf_pool_members *pool, uint32_t i);
 /* Returns when the member with this key last left its pool; 0: not recently. */
 struct hf_stamp hf_health_departure_time(const struct hf_health *h, uint64_t key);
 void hf_health_cancel_probe(struct hf_health *h, struct hf_health_target *t);
 void hf_health_wake_for_weights(struct hf_health *h, struct hf_stamp stamp, struct hf_ms now);
 void hf_health_wake_at(struct hf_health *h, struct hf_ms at);
-void hf_health_review_votes(struct hf_health *h, struct hf_ms now);
 /* Publishes a KV entry about a member, which expires after `ttl` stamps. */
 void hf_health_publish_member_entry(struct hf_health *h, struct hf_member_kv_key key,
 				    const void *body, uint16_t length, uint32_t ttl,
 				    struct hf_ms now);
+void hf_health_publish_verdict(struct hf_health *h, uint64_t key, const struct hf_verdict *verdict,
+			       struct hf_stamp stamp);
 /* Whether more than half of MEMBER_ENTRY_TTL is left, so that the entry needs no refresh. `entry`
  * may be NULL. */
 bool hf_health_is_entry_fresh(const struct hf_kv_entry *entry, struct hf_stamp stamp);
+
+/* active.c */
+/* Keeps the same backend preferred after an edit has changed the pool from `old` to `next`. */
+void hf_active_apply_edit(struct hf_health *h, const struct hf_pool_members *old,
+			  const struct hf_pool_members *next, struct hf_ms now);
 
 /* contact.c */
 bool hf_contact_is_lacking(const struct hf_health *h, uint64_t node,
 			   const struct hf_pool_health *pool);
 
 /* checkers.c */
-uint32_t hf_checkers_select(const struct hf_health *h, uint64_t member_key,
-			    const struct hf_pool_health *pool, uint64_t checkers[HF_CHECKERS_MAX]);
+uint32_t hf_checkers_find(const struct hf_health *h, const struct hf_health_target *t,
+			  uint64_t checkers[HF_CHECKERS_MAX]);
 bool hf_checkers_are_requested(const struct hf_health *h, uint64_t member_key);
 void hf_checkers_handle_entry(struct hf_health *h, const struct hf_kv_entry *entry,
 			      struct hf_ms now);
@@ -156,6 +189,7 @@ void hf_checkers_tick(struct hf_health *h, struct hf_ms now);
  * NULL. Returns 0 or a negative errno. */
 int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *parts,
 			 const struct hf_kv_entry *old, uint64_t author, struct hf_ms now);
+struct hf_stamp hf_overrides_last_change(const struct hf_override *o, struct hf_stamp stamp);
 /* Call it once after a start. Makes backends whose drain ended shortly before the start wait for a
  * new check, since this node has missed that event. */
 void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now);
@@ -165,9 +199,58 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 void hf_overrides_tick(struct hf_health *h, struct hf_ms now);
 void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now);
 
-/* split_brain.c */
-void hf_split_brain_on_failure(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
-void hf_split_brain_on_client_traffic(struct hf_health *h, struct hf_ms now);
+/* override_pruning.c */
+/* Call it after hf_overrides_tick(). */
+void hf_overrides_prune(struct hf_health *h, struct hf_ms now);
+
+/* probe_plan.c */
+
+enum hf_probe_plan { HF_PROBE_IS_SENT, HF_PROBE_WAITS, HF_PROBE_PASSES, HF_PROBE_FAILS };
+
+void hf_server_observe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
+/* Whether the target has no check, and nothing speaks against it. It then needs no probes. */
+bool hf_server_is_at_rest(const struct hf_health *h, const struct hf_health_target *t,
+			  struct hf_ms now);
+/* Decides about a probe that is due. Sets *cause for HF_PROBE_FAILS. */
+enum hf_probe_plan hf_server_plan_probe(const struct hf_health *h, const struct hf_health_target *t,
+					struct hf_cause *cause, struct hf_ms now);
+
+/* cut_off.c */
+
+/* Why a node that finds a backend down does not tell the others yet. From HF_DOUBT_CUT_OFF on, it
+ * already stops using the backend itself. */
+enum hf_doubt {
+	HF_DOUBT_NONE,
+	HF_DOUBT_GOSSIP, /* syncd may be about to report that this node is cut off */
+	HF_DOUBT_CUT_OFF,
+	/* The backend must fail again, or for `failover_delay`, or clients must arrive here. */
+	HF_DOUBT_UNCONFIRMED,
+};
+
+enum hf_doubt hf_cut_off_doubt(const struct hf_health *h, const struct hf_health_target *t,
+			       struct hf_ms now);
+/* Whether no other node answers. */
+bool hf_cut_off_is_alone(const struct hf_health *h);
+void hf_cut_off_on_silence(struct hf_health *h, const struct hf_health_target *t, struct hf_ms now);
+bool hf_cut_off_may_be_isolated(const struct hf_health *h, const struct hf_health_target *t);
+bool hf_cut_off_may_be_split(const struct hf_health *h, const struct hf_health_target *t);
+
+/* failover_delay.c. Each of these is about the probe that has just failed. */
+void hf_failover_delay_on_failure(struct hf_health *h, struct hf_health_target *t,
+				  struct hf_ms now);
+bool hf_failover_delay_is_silent_for(const struct hf_health *h, const struct hf_health_target *t,
+				     uint32_t ms, struct hf_ms now);
+bool hf_failover_delay_must_stay_up(const struct hf_health *h, const struct hf_health_target *t,
+				    struct hf_ms now);
+void hf_failover_delay_schedule_probe(const struct hf_health *h, struct hf_health_target *t,
+				      struct hf_ms now);
+
+/* fast_fail.c */
+void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence presence,
+				   struct hf_ms now);
+uint32_t hf_fast_fail_probe_timeout(const struct hf_health_target *t, struct hf_ms now);
+struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, struct hf_ms now);
+bool hf_fast_fail_discard_short_probe(struct hf_health_target *t, struct hf_ms now);
 
 /* pending.c */
 /* Makes a target that was just added to its pool wait for its first passed check. A target that
@@ -229,7 +312,6 @@ void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_memb
 void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
 /* restore.c */
-void hf_restore_add_verdict(struct hf_health *h, const struct hf_kv_entry *stored);
 /* Whether the target was down before the restart, and the KV store has no verdict yet. If so, sets
  * *restored to the old verdict. */
 bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_target *t,
@@ -248,27 +330,7 @@ void hf_verification_postpone(struct hf_health *h, struct hf_health_target *t, s
 void hf_verification_handle_result(struct hf_health *h, struct hf_health_target *t, bool passed,
 				   const struct hf_cause *cause, struct hf_ms now);
 
-/* Why a node that has found a backend down does not report that to the other nodes yet. */
-enum hf_withhold_reason {
-	HF_NOT_WITHHELD,
-	HF_WITHHELD_FOR_RECHECK,	/* this node was cut off, so the backend must fail again */
-	HF_WITHHELD_FOR_FAILOVER_DELAY, /* `failover_delay` has not passed yet (failover_delay.h) */
-	/* The backend may still be active on the other side of a partition (split_brain.c). */
-	HF_WITHHELD_FOR_CLIENTS,
-	HF_WITHHELD_FOR_CONNECTIVITY, /* this node may be cut off (self_isolation.h) */
-	HF_WITHHELD_FOR_GOSSIP,	      /* syncd may be about to report that this node is cut off */
-};
-
-/* Whether this node already stops using the backend while it withholds its vote for this reason. */
-static inline bool hf_withheld_is_down_locally(enum hf_withhold_reason withheld)
-{
-	return withheld != HF_NOT_WITHHELD && withheld != HF_WITHHELD_FOR_GOSSIP;
-}
-
 /* voting.c */
-enum hf_withhold_reason hf_voting_withhold_reason(const struct hf_health *h,
-						  const struct hf_health_target *t,
-						  struct hf_ms now);
 /* Withholds this node's "down" vote until a probe fails `wait_ms` from now, or later. */
 void hf_voting_require_recheck(struct hf_health *h, struct hf_health_target *t, uint32_t wait_ms,
 			       struct hf_ms now);
@@ -288,8 +350,7 @@ void hf_undrain_handle_override(struct hf_health *h, const struct hf_override *o
 void hf_undrain_on_members_set(struct hf_health *h, struct hf_health_target *t, struct hf_ms now);
 
 /* connectivity.c */
-/* Makes this node the only one that runs checks. */
-void hf_connectivity_set_alone(struct hf_health *h, struct hf_ms now);
-void hf_connectivity_confirm(struct hf_health *h, struct hf_ms now);
+void hf_connectivity_update_split(struct hf_health *h, struct hf_health_target *t,
+				  bool may_be_split, struct hf_ms now);
 
 #endif

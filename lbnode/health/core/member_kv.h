@@ -23,6 +23,18 @@ static inline uint16_t hf_member_kv_key_length(const struct hf_member_kv_key *ke
 	return key->node ? sizeof(*key) : offsetof(struct hf_member_kv_key, node);
 }
 
+/* Returns an entry without a version, which points to `key` and `body`. */
+static inline struct hf_kv_entry hf_member_kv_entry(const struct hf_member_kv_key *key,
+						    const void *body, uint16_t length,
+						    struct hf_stamp expires)
+{
+	return (struct hf_kv_entry){ .key = (const uint8_t *)key,
+				     .key_length = hf_member_kv_key_length(key),
+				     .body = body,
+				     .body_length = length,
+				     .expires = expires };
+}
+
 /* Parses the entry's key. Returns false if the entry is not of this kind. */
 static inline bool hf_member_kv_key_parse(const struct hf_kv_entry *entry, uint8_t kind,
 					  struct hf_member_kv_key *key)
@@ -34,9 +46,11 @@ static inline bool hf_member_kv_key_parse(const struct hf_kv_entry *entry, uint8
 	return entry->key_length == hf_member_kv_key_length(key);
 }
 
-static inline const struct hf_kv_entry *hf_member_kv_find(const struct hf_kv_store *store,
-							  struct hf_member_kv_key key)
+static inline const struct hf_kv_entry *
+hf_member_kv_find(const struct hf_kv_store *store, uint8_t kind, uint64_t member, uint64_t node)
 {
+	const struct hf_member_kv_key key = { kind, member, node };
+
 	return hf_kv_find(store, (const uint8_t *)&key, hf_member_kv_key_length(&key));
 }
 

@@ -87,7 +87,7 @@ static struct hf_outage check_pool(const struct hf_health *h, const struct hf_ov
 				   const struct hf_pool_members *pool, struct hf_ms now)
 {
 	const struct hf_pool_member *lost = NULL;
-	bool keeps_server = false;
+	bool keeps_server = false, keeps_backup = false, keeps_partial = false;
 
 	if (o->action == HF_OVERRIDE_DISABLE && pool->config->role == HF_CONFIG_ROLE_PRIMARY)
 		return (struct hf_outage){ .pool = NULL };
@@ -95,12 +95,18 @@ static struct hf_outage check_pool(const struct hf_health *h, const struct hf_ov
 		const struct hf_pool_member *m = &pool->member[i];
 		const enum ability ability = classify_member(h, e, pool->config, m, now);
 
-		if (!is_affected(o, e, pool->config, m))
-			keeps_server = ability == WORKING;
-		else if (ability != UNABLE)
-			lost = m;
+		if (is_affected(o, e, pool->config, m))
+			lost = ability != UNABLE ? m : lost;
+		else if (m->is_backup)
+			keeps_backup |= ability == WORKING;
+		else if (ability == WORKING)
+			keeps_server = true;
+		else
+			keeps_partial |=
+				classify_by_probes(e, pool->config->name, m->name) == DOUBTFUL;
 	}
-	if (keeps_server)
+	/* A backup stays spare while any regular server is up, even one that lacks a port. */
+	if (keeps_server || (keeps_backup && !keeps_partial))
 		return (struct hf_outage){ .pool = drains_last_node(h, e) ? pool->config : NULL };
 	return (struct hf_outage){ lost ? pool->config : NULL, lost };
 }

@@ -5,7 +5,6 @@
  */
 #include "lbnode/health/core/override.h"
 
-#include <ctype.h>
 #include <sodium.h>
 #include <stdio.h>
 #include <string.h>
@@ -35,16 +34,6 @@ bool hf_override_target_is_valid(const char *target)
 	       hf_text_is_name(target + pool_length + 1, strlen(target + pool_length + 1));
 }
 
-static bool is_printable_ascii(const char *text)
-{
-	if (strlen(text) > HF_OVERRIDE_TEXT_MAX)
-		return false;
-	for (; *text; text++)
-		if (!isprint((unsigned char)*text))
-			return false;
-	return true;
-}
-
 bool hf_override_text_is_valid(const char *text)
 {
 	return strlen(text) <= HF_OVERRIDE_TEXT_MAX && !hf_text_unprintable_reason(text);
@@ -57,7 +46,7 @@ static bool fits_its_entry(const struct hf_override *o)
 	if (o->kv_kind == HF_KV_DRAIN_OVERRIDE)
 		return (!o->hold[0] || hf_hold_name_is_valid(o->hold)) && !o->is_automatic &&
 		       o->action <= HF_OVERRIDE_DRAIN &&
-		       (node ? is_printable_ascii(node) && !strchr(node, '/')
+		       (node ? hf_override_text_is_valid(node) && !strchr(node, '/')
 			     : hf_override_target_is_valid(o->target));
 	if (o->kv_kind == HF_KV_WEIGHT_OVERRIDE &&
 	    (o->is_automatic || hf_override_is_drain_or_disable(o)))
@@ -165,42 +154,12 @@ static struct hf_stamp entry_expiry(const struct hf_override_parts *p,
 	return HF_STAMP(drain_began * HF_STAMPS_PER_SECOND + DRAIN_TOMBSTONE_TTL);
 }
 
-/* The protobuf message of one part, with storage for the ASCII texts that it points to. */
-struct part_message {
-	Holdfast__Override message;
-	char author[HF_OVERRIDE_TEXT_MAX + 1], reason[HF_OVERRIDE_TEXT_MAX + 1];
-};
-
-/* Sets the author and the reason. Their fields are ASCII, so other text is sent twice: as a
- * substitute, and in a UTF-8 field. */
-static void set_texts(struct part_message *part, const char *author, const char *reason)
+/* The message points to the override's texts. */
+static void encode_part(Holdfast__Override *to, const struct hf_override *o)
 {
-	Holdfast__Override *to = &part->message;
-
-	hf_text_to_ascii(part->author, author);
-	hf_text_to_ascii(part->reason, reason);
-	to->author = part->author;
-	to->reason = part->reason;
-	to->author_utf8 = is_printable_ascii(author) ? "" : (char *)author;
-	to->reason_utf8 = is_printable_ascii(reason) ? "" : (char *)reason;
-}
-
-/* Replaces the ASCII form of each text that also has a UTF-8 form with "?". That shortens an entry
- * which would be too long with both. */
-static void shorten_ascii_texts(Holdfast__Override *part)
-{
-	if (part->author_utf8[0])
-		part->author = "?";
-	if (part->reason_utf8[0])
-		part->reason = "?";
-}
-
-static void encode_part(struct part_message *part, const struct hf_override *o)
-{
-	Holdfast__Override *to = &part->message;
-
 	holdfast__override__init(to);
-	set_texts(part, o->author, o->reason);
+	to->author_utf8 = (char *)o->author;
+	to->reason_utf8 = (char *)o->reason;
 	to->action = (Holdfast__OverrideAction)o->action;
 	to->weight = o->action == HF_OVERRIDE_WEIGHT ? o->weight : 0;
 	to->version = o->version;
@@ -223,15 +182,15 @@ static bool fits_in_entry(const Holdfast__Override *body)
 
 /* Adds as much of the displaced decision as fits into the entry. Drops its reason first, then its
  * author, and finally the whole part. */
-static void add_displaced(Holdfast__Override *body, struct part_message *part,
+static void add_displaced(Holdfast__Override *body, Holdfast__Override *part,
 			  const struct hf_override *displaced)
 {
 	encode_part(part, displaced);
-	body->former = &part->message;
+	body->former = part;
 	if (!fits_in_entry(body))
-		set_texts(part, displaced->author, "");
+		part->reason_utf8 = NULL;
 	if (!fits_in_entry(body))
-		set_texts(part, "", "");
+		part->author_utf8 = NULL;
 	if (!fits_in_entry(body))
 		body->former = NULL;
 }
@@ -243,8 +202,8 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 	const struct hf_override *candidates[] = { &parts->decision, &parts->auto_drain };
 	const struct hf_override *effective = find_effective_part(parts, now),
 				 *any = hf_override_any_part(parts);
-	struct part_message outer = { .message = HOLDFAST__OVERRIDE__INIT }, hidden[2], displaced;
-	Holdfast__Override *body = &outer.message, *list[2];
+	Holdfast__Override outer = HOLDFAST__OVERRIDE__INIT, hidden[2], displaced;
+	Holdfast__Override *body = &outer, *list[2];
 
 	if (effective)
 		encode_part(&outer, effective);
@@ -254,11 +213,8 @@ bool hf_override_encode(struct hf_override_kv_buf *out, const struct hf_override
 		if (candidates[i] == effective || !candidates[i]->version)
 			continue;
 		encode_part(&hidden[i], candidates[i]);
-		list[body->n_behind++] = &hidden[i].message;
+		list[body->n_behind++] = &hidden[i];
 	}
-	/* Shorten the nested parts first and the outer message last, until the entry fits. */
-	for (size_t i = 0; i <= body->n_behind && !fits_in_entry(body); i++)
-		shorten_ascii_texts(i < body->n_behind ? list[i] : body);
 	if (parts->displaced.version)
 		add_displaced(body, &displaced, &parts->displaced);
 	if (!fits_in_entry(body))
@@ -281,8 +237,8 @@ static bool entry_key_matches(const struct hf_kv_entry *entry, const struct hf_o
 	       memcmp(key, entry->key, entry->key_length) == 0;
 }
 
-/* Returns the UTF-8 text if it is valid, or else the ASCII form. So an override stays valid even if
- * this release can't display its text. */
+/* Returns the UTF-8 text if it is valid, or else the ASCII form of a stored entry, or "". So an
+ * override stays valid even if this release can't display its text. */
 static const char *select_text(const char *utf8, const char *ascii)
 {
 	return utf8[0] && hf_override_text_is_valid(utf8) ? utf8 : ascii;

@@ -51,7 +51,7 @@ struct hf_override {
 	/* A drain that a node has set by itself, rather than an operator. */
 	bool is_automatic;
 	bool is_forced; /* a node's drain withdraws VIPs even if no other node announces them */
-	/* When an ended drain leaves the KV store; 0: never. */
+	/* When a tombstone leaves the KV store, or an override without a backend ends; 0: never. */
 	struct hf_stamp forget_at;
 	char hold[HF_HOLD_NAME_MAX + 1]; /* a drain's name, or "" */
 	char target[HF_OVERRIDE_TARGET_MAX + 1];

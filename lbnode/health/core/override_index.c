@@ -49,16 +49,14 @@ static uint32_t lower_bound(const struct hf_override_index *index, const char *t
 static int insert_item(struct hf_override_index *index, uint32_t at,
 		       const struct hf_indexed_override *item)
 {
-	struct hf_indexed_override **items =
-		hf_array_grow(index->items, index->count + 1, ITEM_SIZE);
-	struct hf_indexed_override *copy = items ? malloc(sizeof(*copy)) : NULL;
+	struct hf_indexed_override *copy =
+		HF_ARRAY_RESERVE(index->items, index->count + 1) ? malloc(sizeof(*copy)) : NULL;
 
-	index->items = items ?: index->items;
 	if (!copy)
 		return -ENOMEM;
 	*copy = *item;
-	memmove(items + at + 1, items + at, (index->count++ - at) * ITEM_SIZE);
-	items[at] = copy;
+	memmove(index->items + at + 1, index->items + at, (index->count++ - at) * ITEM_SIZE);
+	index->items[at] = copy;
 	return 0;
 }
 

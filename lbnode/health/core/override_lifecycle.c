@@ -17,23 +17,10 @@
 
 #include "lbnode/health/core/internal.h"
 
-/* How much a node raises an override's version when it corrects its dates, or marks it as expired.
- * An operator's next decision raises it by HF_KV_VERSION_STEP, which is more, and so always
- * wins. */
-#define VERSION_BUMP_REDATED 1
-#define VERSION_BUMP_EXPIRED (HF_KV_VERSION_STEP / 2)
-
-/* Deployment scripts may give each drain a new name, and the tombstones of these must
- * not fill the KV store. If there are more than ENDED_DRAINS_MAX, those older than ENDED_DRAIN_TTL
- * are removed after a further TOMBSTONE_GRACE. Both times are in tenths of a second. */
-#define ENDED_DRAINS_MAX 4096
-#define ENDED_DRAIN_TTL	 (7 * 86400 * HF_STAMPS_PER_SECOND)
-#define TOMBSTONE_GRACE	 (3600 * HF_STAMPS_PER_SECOND)
-
 #define CLOCK_JUMP_MS ((uint64_t)HF_CLOCK_JUMP * HF_STAMP_MS)
 
 /* Returns when the override expired or, if it has not, when it was set. */
-static struct hf_stamp last_change_time(const struct hf_override *o, struct hf_stamp stamp)
+struct hf_stamp hf_overrides_last_change(const struct hf_override *o, struct hf_stamp stamp)
 {
 	if (o->expires.tenths && o->expires.tenths <= stamp.tenths)
 		return o->expires;
@@ -47,8 +34,8 @@ static int on_override_changed(struct hf_health *h, const struct hf_override_par
 {
 	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	const struct hf_stamp changed =
-		HF_STAMP(MAX(last_change_time(&parts->decision, stamp).tenths,
-			     last_change_time(&parts->auto_drain, stamp).tenths));
+		HF_STAMP(MAX(hf_overrides_last_change(&parts->decision, stamp).tenths,
+			     hf_overrides_last_change(&parts->auto_drain, stamp).tenths));
 	const struct hf_override *any = hf_override_any_part(parts);
 	const int err = hf_override_index_update(&h->overrides, h->store, any);
 
@@ -70,7 +57,8 @@ void hf_overrides_replay_ended(struct hf_health *h, struct hf_ms now)
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));)
 		if (hf_override_decode_parts(entry, &parts) &&
 		    !hf_override_any_part(&parts)->action &&
-		    hf_stamp_age(last_change_time(hf_override_any_part(&parts), stamp), stamp)
+		    hf_stamp_age(hf_overrides_last_change(hf_override_any_part(&parts), stamp),
+				 stamp)
 				    .tenths < HF_JOINED_VERDICT_TTL)
 			on_override_changed(h, &parts, now);
 }
@@ -90,7 +78,7 @@ int hf_overrides_publish(struct hf_health *h, const struct hf_override_parts *pa
 				old ? old->version + 1 : 0);
 	if (hf_shared_put_and_send(h->shared, &buf.entry) == HF_KV_PUT_FULL)
 		return -ENOSPC;
-	h->last_override_time = now;
+	h->summary.last_override_time = now;
 	h->callbacks.on_change(h->context);
 	return on_override_changed(h, parts, now);
 }
@@ -251,8 +239,9 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 		local = received;
 	if (hf_override_is_in_force(&local.decision, stamp) &&
 	    is_conflicting_write(&local.decision, &received.decision))
-		h->conflict = (struct hf_override_conflict){ h->conflict.count + 1, local.decision,
-							     received.decision };
+		h->summary.conflict =
+			(struct hf_override_conflict){ h->summary.conflict.count + 1,
+						       local.decision, received.decision };
 	is_new = hf_shared_put(h->shared, entry) == HF_KV_PUT_STORED;
 	stored = hf_kv_find(h->store, entry->key, entry->key_length);
 	newer = is_new ? &received : &local;
@@ -272,11 +261,6 @@ bool hf_overrides_merge(struct hf_health *h, const struct hf_kv_entry *entry, st
 		on_override_changed(h, newer, now);
 	}
 	return is_new;
-}
-
-const struct hf_override_conflict *hf_health_last_conflict(const struct hf_health *h)
-{
-	return &h->conflict;
 }
 
 /* Returns the time from which the expiry was counted, in ms since 1970. */
@@ -302,7 +286,7 @@ static void redate(struct hf_override *o, int64_t by_stamps)
 	o->set_at = MAX((int64_t)o->set_at + by_stamps * HF_STAMP_MS, (int64_t)HF_STAMP_EPOCH_MS);
 	shift_stamp(&o->expires, by_stamps);
 	shift_stamp(&o->renewed_at, by_stamps);
-	o->version += VERSION_BUMP_REDATED;
+	o->version += HF_VERSION_BUMP_REDATED;
 }
 
 /* How the cluster's clock has moved since this node last reviewed the overrides. */
@@ -346,29 +330,22 @@ static bool adjust_for_elapsed_time(struct hf_override *o, const struct clock_ch
 	    !(clock_change->is_clock_trusted || hf_override_is_in_force(o, clock_change->from)))
 		return false;
 	o->action = HF_OVERRIDE_NONE;
-	o->version += VERSION_BUMP_EXPIRED;
+	o->version += HF_VERSION_BUMP_EXPIRED;
 	return true;
 }
 
-/* Whether this is a drain's tombstone whose removal is not scheduled yet. */
-static bool is_ended_drain(const struct hf_override *o)
+/* Makes the next review happen no later than the override's expiry. */
+static void schedule_review(struct hf_health *h, const struct hf_override *o)
 {
-	return o->kv_kind == HF_KV_DRAIN_OVERRIDE && o->action == HF_OVERRIDE_NONE &&
-	       !o->forget_at.tenths;
+	if (o->action && o->expires.tenths)
+		h->review.due.tenths = MIN(h->review.due.tenths, o->expires.tenths);
 }
 
-/* Schedules the removal of a drain's tombstone if that is old enough, and returns whether it did.
- * The tombstone stays for TOMBSTONE_GRACE, so that this change reaches all nodes. */
-static bool schedule_tombstone_removal(struct hf_override *o,
-				       const struct clock_change *clock_change)
+static uint64_t digest_overrides(const struct hf_health *h)
 {
-	if (!is_ended_drain(o) || !clock_change->is_clock_trusted ||
-	    hf_stamp_age(last_change_time(o, clock_change->to), clock_change->to).tenths <
-		    ENDED_DRAIN_TTL)
-		return false;
-	o->forget_at.tenths = clock_change->to.tenths + TOMBSTONE_GRACE;
-	o->version += VERSION_BUMP_REDATED;
-	return true;
+	return hf_kv_kind_digest(h->store, HF_KV_OVERRIDE) +
+	       hf_kv_kind_digest(h->store, HF_KV_DRAIN_OVERRIDE) +
+	       hf_kv_kind_digest(h->store, HF_KV_WEIGHT_OVERRIDE);
 }
 
 /* Adjusts all overrides to the clock, and publishes those that have changed. */
@@ -379,8 +356,12 @@ static void review_overrides(struct hf_health *h, const struct clock_change *clo
 		clock_change->is_jump ? adjust_for_jump : adjust_for_elapsed_time;
 	struct hf_override_parts parts;
 	const struct hf_kv_entry *entry;
-	uint32_t ended_drains = 0;
 
+	h->review = (struct hf_override_review){
+		.digest = digest_overrides(h),
+		.due = HF_STAMP(clock_change->is_jump ? 0 : UINT32_MAX),
+		.was_clock_trusted = clock_change->is_clock_trusted,
+	};
 	/* Replacing an entry is safe here: it keeps its position in the iteration. */
 	for (uint64_t cursor = 0; (entry = hf_kv_next(h->store, &cursor));) {
 		bool has_changed;
@@ -390,14 +371,13 @@ static void review_overrides(struct hf_health *h, const struct clock_change *clo
 		has_changed = adjust(&parts.decision, clock_change);
 		has_changed |= adjust(&parts.auto_drain, clock_change);
 		has_changed |= adjust(&parts.displaced, clock_change);
-		if (h->ended_drains > ENDED_DRAINS_MAX)
-			has_changed |= schedule_tombstone_removal(&parts.decision, clock_change);
-		ended_drains += is_ended_drain(&parts.decision);
+		schedule_review(h, &parts.decision);
+		schedule_review(h, &parts.auto_drain);
+		schedule_review(h, &parts.displaced);
 		if (has_changed || needs_reencoding(entry, &parts, clock_change->to))
 			hf_overrides_publish(h, &parts, entry, entry->author, now);
 	}
 	h->overrides_reviewed_at = clock_change->to;
-	h->ended_drains = ended_drains;
 }
 
 void hf_overrides_tick(struct hf_health *h, struct hf_ms now)
@@ -409,7 +389,12 @@ void hf_overrides_tick(struct hf_health *h, struct hf_ms now)
 				    !hf_health_has_lost_cluster(h),
 	};
 
-	review_overrides(h, &clock_change, now);
+	/* A review decodes every override, and there may be many thousands. */
+	if (clock_change.to.tenths >= h->review.due.tenths ||
+	    clock_change.is_clock_trusted != h->review.was_clock_trusted ||
+	    digest_overrides(h) != h->review.digest)
+		review_overrides(h, &clock_change, now);
+	h->overrides_reviewed_at = clock_change.to;
 }
 
 void hf_overrides_on_clock_jump(struct hf_health *h, struct hf_stamp from, struct hf_ms now)

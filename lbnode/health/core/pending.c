@@ -47,7 +47,7 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	 * backend. */
 	const bool has_failed_while_removed = t->is_relisted && !hf_verdict_is_up(&verdict) &&
 					      !hf_verdict_awaits_first_pass(&verdict);
-	struct hf_health_kv_buf buf;
+	const struct hf_verdict initial = hf_verdict_make_initial(&verdict, stamp);
 
 	t->fast_retry_until.ms = now.ms + FAST_RETRY_MS;
 	/* Other nodes have added the backend earlier, and their verdict applies. */
@@ -57,12 +57,10 @@ void hf_pending_on_join(struct hf_health *h, struct hf_health_target *t, bool is
 	 * checker replaces "up". Any node replaces a "down" that is left over from an earlier time
 	 * in which the backend had this key. */
 	if (hf_verdict_is_up(&verdict) ? is_checker
-				       : departed.tenths || t->has_new_key || t->is_relisted) {
-		hf_verdict_build_initial(&buf, h->store, t->key, stamp);
-		hf_shared_put_and_send(h->shared, &buf.entry);
-	} else {
+				       : departed.tenths || t->has_new_key || t->is_relisted)
+		hf_health_publish_verdict(h, t->key, &initial, stamp);
+	else
 		t->pending = (struct hf_pending){ HF_REASON_ADDED, .since = stamp };
-	}
 }
 
 /* Whether the target has been pending for so long that its checkers would have found it down by
@@ -101,13 +99,14 @@ void hf_pending_update(struct hf_health *h, struct hf_health_target *t, struct h
 bool hf_pending_handle_pass(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
-	struct hf_health_kv_buf buf;
+	struct hf_verdict verdict;
 
 	if (!t->pending.reason || hf_health_probes_host_only(t))
 		return false;
-	hf_verdict_build_refresh(&buf, h->store, t->key,
-				 HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
-	hf_shared_put_and_send(h->shared, &buf.entry);
+	verdict = hf_verdict_read(h->store, t->key);
+	verdict.version = 0; /* so that a later publication stays */
+	hf_health_publish_verdict(h, t->key, &verdict,
+				  HF_STAMP(MAX(stamp.tenths, t->pending.since.tenths)));
 	t->pending.reason = HF_REASON_NONE;
 	return true;
 }

@@ -17,7 +17,6 @@
  */
 #include <sys/param.h>
 
-#include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
 
 /* After this long, some pools give up waiting and reset connections; see has_timed_out(). */
@@ -110,8 +109,8 @@ static bool has_timed_out(const struct hf_health *h, const struct hf_health_targ
 			  struct hf_ms now)
 {
 	return (t->pool->fails_closed || t->pool_health->has_unchecked) &&
-	       !h->isolation.nodes_before_loss &&
-	       hf_failover_delay_is_silent_for(t, &h->isolation, SILENCE_MAX_MS, now);
+	       !h->network.nodes_before_loss &&
+	       hf_failover_delay_is_silent_for(h, t, SILENCE_MAX_MS, now);
 }
 
 /* Handles a failed probe, and decides whether an outage of the whole pool can be ruled out. */

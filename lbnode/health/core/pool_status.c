@@ -5,9 +5,10 @@
  * key-value (KV) store: **verdicts** (the health results that the nodes agree on), and
  * **overrides** (operators' drains, disables and weights).
  */
+#include <sys/param.h>
+
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/factor_kv.h"
-#include "lbnode/health/core/failover_delay.h"
 #include "lbnode/health/core/internal.h"
 
 /* Returns the verdict that this node acts on, which is normally the cluster's. Sets
@@ -29,8 +30,7 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 		*is_local_verdict = true;
 		return restored;
 	}
-	if (!hf_verdict_is_up(&verdict) ||
-	    !hf_withheld_is_down_locally(hf_voting_withhold_reason(h, t, now)))
+	if (!hf_verdict_is_up(&verdict) || hf_cut_off_doubt(h, t, now) < HF_DOUBT_CUT_OFF)
 		return verdict;
 	*is_local_verdict = true;
 	/* This node finds the backend down, but withholds its vote, for example because it may be
@@ -38,8 +38,8 @@ static struct hf_verdict current_verdict(const struct hf_health *h, uint64_t key
 	 * connections. */
 	verdict.incarnation++;
 	verdict.since = t->result_since;
-	verdict.is_tentative = hf_health_suspects_pool_outage(t) ||
-			       hf_failover_delay_may_be_isolated(t, &h->isolation);
+	verdict.is_tentative =
+		hf_health_suspects_pool_outage(t) || hf_cut_off_may_be_isolated(h, t);
 	verdict.cause = t->cause;
 	return verdict;
 }
@@ -61,35 +61,32 @@ static void fill_status_inputs(const struct hf_health *h, const struct hf_pool_m
 	const struct hf_health_target *t = hf_health_lookup_target(h, key);
 
 	*s = (struct hf_backend_status){
+		.key = key,
+		.fails_only_locally = t && t->is_checked_here && !hf_rise_fall_is_up(&t->check),
 		.has_returned_from_drain = t && t->pending.reason == HF_REASON_RETURNED,
 		.is_fallback_candidate =
 			t && pool->member[i].is_removed && hf_removed_is_fallback_candidate(t, now),
 		.is_replaced_primary = t && pool->member[i].is_removed && t->is_replaced_primary,
-		.udp_ports = t ? t->udp_ports : HF_UDP_PORTS_AWAITED,
 		.was_fallback = t && t->is_fallback,
 		.joined_at = hf_slow_start_read(h, pool->config, key),
 		.override = hf_health_find_override(h, pool->config->name, &pool->member[i]),
 	};
-	if (hf_health_is_member_checked(pool, i))
+	if (!t && pool->config->slow_start_ms)
+		s->joined_at.tenths = MAX(
+			s->joined_at.tenths,
+			hf_override_last_ended(h->store, pool->config->name, pool->member[i].name)
+				.tenths);
+	if (t)
 		s->verdict = current_verdict(h, key, &s->is_local_verdict, now);
-	if (hf_health_is_member_checked(pool, i) && pool->config->check.reads_weight)
+	if (t && !hf_verdict_is_up(&s->verdict))
+		s->server = t->server;
+	if (t && pool->config->check.reads_weight)
 		s->reported = hf_reported_weight_read(h->store, key);
 	if (pool->config->balance)
-		s->factor =
-			s->override.action == HF_OVERRIDE_WEIGHT
-				? HF_FACTOR_ONE
-				: hf_factor_in_force(h->store,
-						     hf_factor_pool_key(pool->config->name), key);
-}
-
-/* Whether the backend is up by the cluster's verdict, but this node's own check fails. Unlike
- * hf_health_keeps_failing_here(), this is true at once. */
-static bool fails_only_locally(const struct hf_health *h, uint64_t key,
-			       const struct hf_backend_status *s)
-{
-	const struct hf_health_target *t = hf_health_lookup_target(h, key);
-
-	return hf_backend_is_up(s) && t && t->is_checked_here && !hf_health_is_locally_up(t);
+		s->factor = s->override.action == HF_OVERRIDE_WEIGHT
+				    ? HF_FACTOR_ONE
+				    : hf_factor_in_force(h->store, hf_name_key(pool->config->name),
+							 key);
 }
 
 /* Fills `statuses` with the states and weights of one pool's members, and returns the pool's
@@ -110,10 +107,6 @@ enum hf_pool_state hf_health_compute_weights(struct hf_health *h,
 	}
 	state = hf_pool_compute_weights(statuses, pool, members->config->timeouts.drain_ms,
 					hf_shared_stamp(h->shared, now), &h->next_weight_change);
-	for (uint32_t i = 0; i < hf_members_total(pool); i++)
-		statuses[i].fails_only_locally = fails_only_locally(
-			h, hf_health_key(pool->config->name, statuses[i].member.identity),
-			&statuses[i]);
 	hf_removed_on_weights_computed(h, pool, statuses, now);
 	hf_health_wake_for_weights(h, hf_shared_stamp(h->shared, now), now);
 	return state;

@@ -7,7 +7,6 @@
 #include <stdio.h>
 #include <string.h>
 
-#include "lbnode/health/core/member_kv.h"
 #include "lbnode/health/core/verdict.h"
 #include "lib/base/text.h"
 

@@ -64,12 +64,9 @@ void hf_removed_on_weights_computed(struct hf_health *h, const struct hf_pool_me
 
 	for (const struct hf_backend_status *s = statuses; s < statuses + hf_members_total(pool);
 	     s++) {
-		struct hf_health_target *t;
+		struct hf_health_target *t =
+			s->member.is_removed ? hf_health_lookup_target(h, s->key) : NULL;
 
-		if (!s->member.is_removed)
-			continue;
-		t = hf_health_lookup_target(h,
-					    hf_health_key(pool->config->name, s->member.identity));
 		if (!t)
 			continue;
 		t->was_fallback_candidate = s->is_fallback_candidate;
@@ -110,16 +107,6 @@ bool hf_health_needs_removed(const struct hf_health *h, const char *pool,
 	       hf_checkers_are_requested(h, key);
 }
 
-void hf_health_set_udp_ports(struct hf_health *h, uint64_t key, enum hf_udp_ports ports)
-{
-	struct hf_health_target *t = hf_health_lookup_target(h, key);
-
-	if (!t || t->udp_ports == ports)
-		return;
-	t->udp_ports = ports;
-	h->callbacks.on_change(h->context);
-}
-
 /* Converts the published time limit for a fallback from the cluster's clock to local time. Returns
  * 0 if it has passed. */
 static struct hf_ms read_fallback_until(const struct hf_health *h,
@@ -155,7 +142,7 @@ static void update_removed_member(struct hf_health *h, const char *pool, struct 
 {
 	const struct hf_member_kv_key key = { HF_KV_REMOVED_BACKEND,
 					      hf_health_key(pool, m->identity), 0 };
-	const struct hf_kv_entry *entry = hf_member_kv_find(h->store, key);
+	const struct hf_kv_entry *entry = hf_member_kv_find(h->store, key.kind, key.member, 0);
 	struct hf_health_target *t = hf_health_lookup_target(h, key.member);
 	const struct hf_stamp stamp = hf_shared_stamp(h->shared, now);
 	struct hf_removed_kv_body published, body;
@@ -259,23 +246,13 @@ bool hf_health_has_unknown_removed(const struct hf_health *h, const struct hf_al
 	return false;
 }
 
-/* Returns how many more entries about removed members may be added to the KV store. */
-static uint32_t remaining_entry_quota(const struct hf_health *h)
-{
-	const struct hf_kv_entry *entry;
-	uint32_t quota = MEMBER_ENTRIES_MAX;
-
-	for (uint64_t cursor = 0; quota && (entry = hf_kv_next(h->store, &cursor));)
-		quota -= entry->key[0] == HF_KV_REMOVED_BACKEND;
-	return quota;
-}
-
 /* Runs every second. Finds out which removed members have flows, and announces those that this node
  * needs. */
 void hf_health_update_removed(struct hf_health *h, struct hf_all_members *members,
 			      hf_has_flows_fn has_flows, void *context, struct hf_ms now)
 {
-	uint32_t quota = remaining_entry_quota(h);
+	uint32_t quota = MEMBER_ENTRIES_MAX -
+			 MIN(hf_kv_count_kind(h->store, HF_KV_REMOVED_BACKEND), MEMBER_ENTRIES_MAX);
 
 	for (uint32_t p = 0; p < members->config->pool_count; p++) {
 		struct hf_pool_members *pool = &members->pools[p];

@@ -41,14 +41,9 @@ struct hf_reported_weight hf_reported_weight_read(const struct hf_kv_store *stor
 uint64_t hf_reported_weight_publisher(const struct hf_kv_store *store, uint64_t member_key,
 				      const uint64_t *checkers, uint32_t count);
 
-/* Builds the KV entry for a weight that this node, whose ID is `self`, has just received from the
- * backend. `stamp` and `version` are both the current time, the latter in ms since 1970. Returns
- * false if nothing needs to be published now. */
-bool hf_reported_weight_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t member_key, uint64_t self,
-			      struct hf_reported_weight reported, struct hf_stamp stamp,
-			      uint64_t version);
-
-bool hf_is_reported_weight_entry(const struct hf_kv_entry *entry);
+/* Handles a weight that this node has just received from the backend. Returns whether it has
+ * published an entry. */
+bool hf_reported_weight_publish(struct hf_shared_state *shared, uint64_t member_key,
+				struct hf_reported_weight reported, struct hf_ms now);
 
 #endif

@@ -13,11 +13,6 @@
 /* For how long after the start saved verdicts apply. Health checks have new results by then. */
 #define RESTORED_VERDICT_MS 60000
 
-void hf_restore_add_verdict(struct hf_health *h, const struct hf_kv_entry *stored)
-{
-	hf_kv_put(h->restored_verdicts, stored);
-}
-
 /* Whether the target (a checked backend) was down before the restart, and the shared store has no
  * verdict on it. If so, *restored is the saved verdict. */
 bool hf_restore_was_down(const struct hf_health *h, const struct hf_health_target *t,

@@ -5,8 +5,6 @@
  * run. */
 #include "lbnode/health/core/rise_fall.h"
 
-#define JITTER_DIVISOR 10 /* a probe starts up to a tenth of the interval early */
-
 bool hf_rise_fall_is_up(const struct hf_rise_fall *check)
 {
 	return check->state == HF_RISE_FALL_UP || check->state == HF_RISE_FALL_FAILING;
@@ -88,7 +86,7 @@ static void count_success(struct hf_rise_fall *check, const struct hf_rise_fall_
 /* Counts a result, and schedules the next probe. Returns whether the backend has changed between up
  * and down. */
 bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
-				bool passed, struct hf_ms now, uint32_t rand_value)
+				bool passed, struct hf_ms now)
 {
 	bool was_up = hf_rise_fall_is_up(check);
 
@@ -96,8 +94,7 @@ bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise
 		count_success(check, rules);
 	else
 		count_failure(check, rules, now);
-	check->next_probe.ms = check->probe_started.ms + next_interval(check, rules) -
-			       rand_value % (rules->interval / JITTER_DIVISOR + 1);
+	check->next_probe.ms = check->probe_started.ms + next_interval(check, rules);
 	if (check->next_probe.ms < now.ms)
 		check->next_probe = now;
 	return hf_rise_fall_is_up(check) != was_up;

@@ -52,8 +52,10 @@ struct hf_rise_fall {
 	struct hf_ms next_probe;    /* when the next probe must start */
 };
 
-/* How far a probe had got when it was cancelled. */
+/* How far a running probe has got. */
 struct hf_probe_progress {
+	/* It has had less than its timeout, because this node has kept it waiting. */
+	bool is_delayed;
 	/* The backend has accepted the TCP connection, but has not answered the request. */
 	bool is_accepted;
 	/* What a check command has printed so far, or a quote of the answer to a TCP check. */
@@ -73,10 +75,11 @@ void hf_rise_fall_arm_rise(struct hf_rise_fall *check, const struct hf_rise_fall
 void hf_rise_fall_arm_fall(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
 			   struct hf_ms now);
 
-/* Counts a probe's result, and sets check->next_probe, with a jitter of up to a tenth of an
- * interval. Returns true if the result has changed the backend from up to down, or the reverse. */
+/* Counts a probe's result, and sets check->next_probe, never early after a pass: OpenSSH
+ * blocks a source that connects more than once a second without a login. Returns true if the result
+ * has changed the backend from up to down, or the reverse. */
 bool hf_rise_fall_record_result(struct hf_rise_fall *check, const struct hf_rise_fall_rules *rules,
-				bool passed, struct hf_ms now, uint32_t rand_value);
+				bool passed, struct hf_ms now);
 
 /* Whether the backend is down if its next probe fails. */
 bool hf_rise_fall_is_down_on_failure(const struct hf_rise_fall *check,

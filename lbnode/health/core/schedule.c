@@ -13,8 +13,6 @@
  */
 #include <sys/param.h>
 
-#include "lbnode/health/core/failover_delay.h"
-#include "lbnode/health/core/fast_fail.h"
 #include "lbnode/health/core/internal.h"
 #include "lib/base/format.h"
 #include "lib/base/lateness.h"
@@ -31,9 +29,16 @@
  * meanwhile. */
 #define FROZEN_MS 1000
 
-/* Limits the probes that one tick starts. Thousands may be due at once, and libcurl's cost grows
- * with the square of the number of running transfers. */
-#define PROBES_PER_TICK 128
+/* Limit what one tick starts, so that lbnode stays responsive. Thousands may be due at once. */
+#define SOCKETS_PER_TICK  256
+#define COMMANDS_PER_TICK 4
+/* With more targets than BATCH_TARGETS_MIN, regular probes start together every BATCH_MS. Waking
+ * up costs more than a probe. */
+#define BATCH_TARGETS_MIN 100
+#define BATCH_MS	  100
+/* A probe that should have started or ended this long ago is overdue. */
+#define OVERDUE_MS	 1000
+#define POOL_BACKLOG_MAX 16 /* overdue probes of a pool that still counts as keeping up */
 /* Limits how many extra probes (verification.c) run at once, so that they leave capacity for
  * regular ones. */
 #define EXTRA_PROBES_MAX 128
@@ -53,7 +58,7 @@ static bool is_one_success_enough(const struct hf_health *h, const struct hf_hea
 static struct hf_stamp result_start_time(const struct hf_health *h,
 					 const struct hf_health_target *t, struct hf_ms now)
 {
-	if (hf_voting_withhold_reason(h, t, now) == HF_WITHHELD_FOR_GOSSIP)
+	if (hf_cut_off_doubt(h, t, now) == HF_DOUBT_GOSSIP)
 		now.ms = t->check.failing_since.ms + HF_NODE_LOSS_DETECTION_MS;
 	return hf_shared_stamp(h->shared, now);
 }
@@ -63,7 +68,9 @@ static struct hf_stamp result_start_time(const struct hf_health *h,
 static bool has_answered(const struct hf_health_target *t, bool passed,
 			 const struct hf_cause *cause)
 {
-	return passed || cause->code == HF_CAUSE_STATUS ||
+	if (!t->pool->check.type)
+		return false; /* the evidence may be seconds old */
+	return passed || cause->code == HF_CAUSE_STATUS || cause->code == HF_CAUSE_PORTS_CLOSED ||
 	       (cause->code == HF_CAUSE_REPLY && t->pool->check.type == HF_CONFIG_CHECK_TCP);
 }
 
@@ -84,18 +91,7 @@ static bool count_pass(struct hf_health *h, struct hf_health_target *t, struct h
 	t->awaits_clients = false;
 	if (!hf_rise_fall_is_up(&t->check) && is_one_success_enough(h, t))
 		hf_rise_fall_arm_rise(&t->check, &t->rules);
-	return hf_rise_fall_record_result(&t->check, &t->rules, true, now, hf_health_random(h)) ||
-	       was_pending;
-}
-
-/* Whether failing probes must stay a full interval apart, instead of coming sooner. This applies
- * when a machine of an active/standby pool checks itself. Such a check replaces a keepalived track
- * script, whose timeout usually equals its interval. Intervals are shortened by the timeout, so
- * `fall: 2` would mark the backend down within a millisecond. */
-static bool needs_full_intervals(const struct hf_health_target *t)
-{
-	return t->is_own_host && t->pool->has_one_active &&
-	       t->pool->check.through == HF_CONFIG_THROUGH_LOCAL;
+	return hf_rise_fall_record_result(&t->check, &t->rules, true, now) || was_pending;
 }
 
 /* Counts a failed probe. Returns whether that may change this node's vote: the target has gone
@@ -108,26 +104,27 @@ static bool count_failure(struct hf_health *h, struct hf_health_target *t,
 	struct hf_rise_fall_rules rules;
 	bool has_flipped, has_reached_fall;
 
-	h->counters.failures++;
-	h->counters.not_run += cause->code == HF_CAUSE_UNABLE;
+	h->summary.failures++;
+	h->summary.not_run += cause->code == HF_CAUSE_UNABLE;
 	t->cause = *cause;
-	hf_failover_delay_on_failure(t, &h->isolation, now);
+	hf_failover_delay_on_failure(h, t, now);
 	hf_pool_silence_handle_failure(h, t, now);
 	h->is_failover_delay_running |= hf_failover_delay_is_running(t);
 
 	rules = hf_fast_fail_rules(t, now);
-	if (needs_full_intervals(t))
-		rules.timeout = 0; /* turns off the shortening of intervals (rise_fall.h) */
+	/* Such a check replaces a keepalived track script, whose timeout usually equals its
+	 * interval. With intervals shortened by that (rise_fall.h), `fall: 2` would take 1 ms. */
+	if (t->pool->has_one_active && hf_health_is_self_checked(t))
+		rules.timeout = 0;
 	has_reached_fall = hf_rise_fall_is_down_on_failure(&t->check, &rules);
 	/* Keep the target up until `failover_delay` has passed, by making `fall` unreachable. */
-	if (has_reached_fall && hf_failover_delay_must_stay_up(t, &h->isolation, now))
+	if (has_reached_fall && hf_failover_delay_must_stay_up(h, t, now))
 		rules.fall = UINT32_MAX;
-	has_flipped =
-		hf_rise_fall_record_result(&t->check, &rules, false, now, hf_health_random(h));
+	has_flipped = hf_rise_fall_record_result(&t->check, &rules, false, now);
 	if (has_reached_fall)
-		hf_failover_delay_schedule_probe(t, &h->isolation, now);
+		hf_failover_delay_schedule_probe(h, t, now);
 
-	hf_split_brain_on_failure(h, t, now);
+	hf_connectivity_update_split(h, t, hf_cut_off_may_be_split(h, t), now);
 	/* If the earlier failures may be due to the network, the vote waits for a failure at
 	 * recheck_at or later. Make sure that a probe is due by then. */
 	if (now.ms >= t->recheck_at.ms)
@@ -147,21 +144,39 @@ static bool is_merely_full(const struct hf_health_target *t, const struct hf_cau
 	       (t->has_passed || t->check.state == HF_RISE_FALL_UP);
 }
 
+/* Moves the next probe to a multiple of BATCH_MS, if nothing depends on its exact time. The mean
+ * interval stays the same. */
+static void join_batch(const struct hf_health *h, struct hf_health_target *t)
+{
+	if (h->target_count > BATCH_TARGETS_MIN && t->rules.interval % BATCH_MS == 0 &&
+	    t->check.next_probe.ms == t->check.probe_started.ms + t->rules.interval &&
+	    !t->pending.reason && !t->recheck_at.ms && !hf_failover_delay_is_running(t))
+		t->check.next_probe.ms -= t->check.next_probe.ms % BATCH_MS;
+}
+
 /* Counts the result of the target's probe, and updates everything that depends on it. */
 static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool passed,
 			 const struct hf_cause *cause, struct hf_ms now)
 {
+	const struct hf_cause closed = hf_cause_make(HF_CAUSE_PORTS_CLOSED, "");
 	const bool was_silent = t->failover.is_silent;
 
-	t->probe_id = 0;
+	t->probe.id = 0;
 	passed = passed || is_merely_full(t, cause);
+	/* A check of a service's own port is newer evidence than lbhost's report. */
+	if (passed && t->server.state == HF_SERVER_CLOSED &&
+	    (!t->pool->check.type || t->pool->check.tests_no_service)) {
+		passed = false;
+		cause = &closed;
+	}
 	t->has_answered |= has_answered(t, passed, cause);
 	hf_verification_handle_result(h, t, passed, cause, now);
 	if (t->verification.is_extra_probe)
 		return;
 	/* The probe started one timeout before its deadline. */
-	t->probe_duration.ms = now.ms - (t->probe_deadline.ms - t->probe_timeout_ms);
+	t->probe_duration.ms = now.ms - (t->probe.deadline.ms - t->probe.timeout_ms);
 	t->is_result_stale = false;
+	t->lost_probes = 0;
 	t->fast_retry_until.ms = 0;
 	if (passed ? count_pass(h, t, now)
 		   : !hf_pending_is_failed_retry(t, cause) && count_failure(h, t, cause, now)) {
@@ -172,10 +187,11 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
 	if (!passed)
 		hf_pending_schedule_retry(t, cause, now);
 	if (has_answered(t, passed, cause) && !t->is_own_host)
-		hf_connectivity_confirm(h, now);
+		hf_health_on_backend_answer(h, now);
 	/* Any answer shows that the pool as a whole is reachable, even if the check has failed. */
 	if (!t->failover.is_silent && (passed || hf_failure_classify(cause) != HF_FAILURE_NOT_RUN))
 		hf_pool_silence_handle_answer(h, t, was_silent, now);
+	join_batch(h, t);
 	hf_health_wake_at(h, t->check.next_probe);
 }
 
@@ -185,16 +201,15 @@ static void finish_probe(struct hf_health *h, struct hf_health_target *t, bool p
  * (hf_self_checker_read() is 0), it counts as up. */
 static void finish_host_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
 	const struct hf_cause away = hf_cause_make(HF_CAUSE_NODE_AWAY, "");
 
-	if (hf_rise_fall_is_up(&t->check) || hf_verdict_is_up(&verdict) ||
+	if (hf_rise_fall_is_up(&t->check) || hf_stored_verdict_is_up(h->store, t->key) ||
 	    !hf_self_checker_read(h->store, t->key)) {
 		finish_probe(h, t, true, NULL, now);
 		return;
 	}
 	finish_probe(h, t, false, &away, now);
-	hf_connectivity_confirm(h, now);
+	hf_health_on_backend_answer(h, now);
 }
 
 void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed,
@@ -202,7 +217,7 @@ void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed
 {
 	struct hf_health_target *t = target < h->target_count ? &h->targets[target] : NULL;
 
-	if (!t || !t->probe_id)
+	if (!t || !t->probe.id)
 		return;
 	/* If only the kernel is tested, a refused connection is an answer too. */
 	if (hf_health_probes_host_only(t) && (passed || cause->code == HF_CAUSE_REFUSED))
@@ -215,7 +230,7 @@ void hf_health_on_probe_result(struct hf_health *h, uint32_t target, bool passed
  * since too many probes at once may have been the cause. */
 static void retry_probe_later(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	t->probe_id = 0;
+	t->probe.id = 0;
 	if (t->verification.is_extra_probe) {
 		hf_verification_postpone(h, t, now);
 		return;
@@ -223,16 +238,31 @@ static void retry_probe_later(struct hf_health *h, struct hf_health_target *t, s
 	if (now.ms < t->fast_retry_until.ms) {
 		t->check.next_probe.ms = now.ms + FAST_RETRY_INTERVAL_MS;
 	} else {
-		h->counters.not_run++;
+		h->summary.not_run++;
+		t->lost_probes++;
 		t->check.next_probe.ms = now.ms + RETRY_MS + hf_health_random(h) % RETRY_MS;
 	}
 	hf_health_wake_at(h, t->check.next_probe);
 }
 
+/* The probe had started, so the next one can still find that the backend has died. It must not be
+ * late for that. */
+static void handle_lost_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	const uint32_t interval = t->rules.interval;
+	const int64_t due =
+		t->check.probe_started.ms + interval - hf_health_random(h) % (interval / 4 + 1);
+
+	retry_probe_later(h, t, now);
+	if (!t->verification.is_extra_probe)
+		t->check.next_probe.ms = MIN(t->check.next_probe.ms, MAX(due, now.ms));
+	hf_health_wake_at(h, t->check.next_probe);
+}
+
 void hf_health_on_probe_lost(struct hf_health *h, uint32_t target, struct hf_ms now)
 {
-	if (target < h->target_count && h->targets[target].probe_id)
-		retry_probe_later(h, &h->targets[target], now);
+	if (target < h->target_count && h->targets[target].probe.id)
+		handle_lost_probe(h, &h->targets[target], now);
 }
 
 /* Handles a probe that could not start. A check command that can't be run counts as a failed check.
@@ -261,14 +291,14 @@ static struct hf_cause timeout_cause(const struct hf_health_target *t,
 	if (t->pool->check.expect && progress->output[0])
 		return hf_cause_make(HF_CAUSE_REPLY, HF_FORMAT(": %s", progress->output));
 	return hf_cause_make(progress->is_accepted ? HF_CAUSE_STALLED : HF_CAUSE_SILENT,
-			     HF_FORMAT(" within %u ms%s%s", t->probe_timeout_ms,
+			     HF_FORMAT(" within %u ms%s%s", t->probe.timeout_ms,
 				       progress->output[0] ? ": " : "", progress->output));
 }
 
 static void time_out_probe(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
 	const struct hf_probe_progress progress =
-		h->callbacks.cancel_probe(h->context, t - h->targets);
+		h->callbacks.cancel_probe(h->callbacks.prober, t - h->targets);
 	const struct hf_cause cause = timeout_cause(t, &progress);
 
 	/* The backend has accepted the connection. If the timeout was shortened because its node
@@ -279,69 +309,147 @@ static void time_out_probe(struct hf_health *h, struct hf_health_target *t, stru
 	finish_probe(h, t, false, &cause, now);
 }
 
+/* Times out a probe that has reached its deadline, unless this node is to blame for that. */
+static void handle_deadline(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
+{
+	if (!h->callbacks.is_probe_delayed(h->callbacks.prober, t - h->targets)) {
+		time_out_probe(h, t, now);
+	} else if (t->probe.extension_ms < HF_DEADLINE_EXTENSION_MAX_MS + t->rules.timeout) {
+		t->probe.extension_ms += HF_TIMER_LATE_MS;
+		t->probe.deadline.ms = now.ms + HF_TIMER_LATE_MS;
+	} else {
+		hf_health_cancel_probe(h, t);
+		handle_lost_probe(h, t, now);
+	}
+}
+
 static void start_probe(struct hf_health *h, struct hf_health_target *t, bool is_extra,
 			struct hf_ms now)
 {
-	h->counters.probes++;
+	struct hf_cause cause = { .code = HF_CAUSE_OTHER };
+	enum hf_probe_plan plan;
+
+	hf_server_observe(h, t, now);
+	plan = hf_server_plan_probe(h, t, &cause, now);
 	t->verification.is_extra_probe = is_extra;
+	if (plan == HF_PROBE_WAITS && !is_extra) {
+		t->check.next_probe.ms =
+			now.ms +
+			(now.ms < t->fast_retry_until.ms ? FAST_RETRY_INTERVAL_MS : RETRY_MS / 2);
+		return;
+	}
+	h->summary.probes++;
 	t->verification.is_stale_probe = false;
-	t->probe_timeout_ms = hf_fast_fail_probe_timeout(t, now);
-	t->probe_deadline.ms = now.ms + t->probe_timeout_ms;
-	t->probe_id = h->callbacks.start_probe(h->context, t - h->targets);
-	if (!t->probe_id)
+	t->probe.timeout_ms = hf_fast_fail_probe_timeout(t, now);
+	t->probe.deadline.ms = now.ms + t->probe.timeout_ms;
+	t->probe.extension_ms = 0;
+	if (plan >= HF_PROBE_PASSES)
+		finish_probe(h, t, plan == HF_PROBE_PASSES, &cause, now);
+	else if (plan == HF_PROBE_WAITS ||
+		 !(t->probe.id = h->callbacks.start_probe(h->callbacks.prober, t - h->targets)))
 		handle_start_failure(h, t, now);
 }
 
 static bool has_extra_probe(const struct hf_health_target *t)
 {
-	return t->probe_id && t->verification.is_extra_probe;
+	return t->probe.id && t->verification.is_extra_probe;
 }
 
-/* Times out the target's probe, and starts the next regular one if it is due and `may_start` is
- * set. */
-static void tick_target(struct hf_health *h, struct hf_health_target *t, bool may_start,
+/* What a tick may still start. */
+struct tick_budget {
+	uint32_t sockets, commands;
+	bool is_exceeded;
+};
+
+/* Whether the target's probe may start in this tick. Each pool that keeps up may start one beyond
+ * the budget, so that it never waits for those that don't. The next tick begins with the first
+ * target that has to wait. */
+static bool charge_budget(struct hf_health *h, const struct hf_health_target *t,
+			  struct tick_budget *budget)
+{
+	uint32_t *left = t->pool->check.command ? &budget->commands : &budget->sockets;
+
+	if (*left || (t->pool_health->last_start_tick != h->ticks &&
+		      t->pool_health->overdue <= POOL_BACKLOG_MAX)) {
+		*left -= *left > 0;
+		t->pool_health->last_start_tick = h->ticks;
+		return true;
+	}
+	if (!budget->is_exceeded)
+		h->next_target = t - h->targets;
+	budget->is_exceeded = true;
+	return false;
+}
+
+/* Times out the target's probe, and starts the next regular one if it is due. */
+static void tick_target(struct hf_health *h, struct hf_health_target *t, struct tick_budget *budget,
 			struct hf_ms now)
 {
-	if (t->probe_id && now.ms >= t->probe_deadline.ms)
-		time_out_probe(h, t, now);
-	/* An extra probe yields to a regular one. */
-	if (may_start && has_extra_probe(t) && now.ms >= t->check.next_probe.ms)
-		hf_health_cancel_probe(h, t);
-	if (may_start && !t->probe_id && now.ms >= t->check.next_probe.ms) {
+	if (t->probe.id && now.ms >= t->probe.deadline.ms)
+		handle_deadline(h, t, now);
+	if ((!t->probe.id || has_extra_probe(t)) && now.ms >= t->check.next_probe.ms &&
+	    charge_budget(h, t, budget)) {
+		hf_health_cancel_probe(h, t); /* an extra probe yields to a regular one */
 		t->check.probe_started = now;
 		start_probe(h, t, false, now);
 		hf_pool_silence_probe_references(h, t, now);
 	}
 	h->is_failover_delay_running |= hf_failover_delay_is_running(t);
-	hf_health_wake_at(h, t->probe_id && !has_extra_probe(t)
-				     ? t->probe_deadline
+	hf_health_wake_at(h, t->probe.id && !has_extra_probe(t)
+				     ? t->probe.deadline
 				     : HF_MS(MAX(t->check.next_probe.ms, now.ms)));
 }
 
 static void run_extra_probes(struct hf_health *h, struct hf_ms now)
 {
-	uint32_t running = 0;
+	uint32_t running = 0, awaited = 0;
 
-	for (uint32_t i = 0; i < h->target_count; i++) {
+	for (uint32_t i = 0; h->has_verifications && i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
-		if (has_extra_probe(t) && now.ms >= t->probe_deadline.ms)
-			time_out_probe(h, t, now);
+		if (has_extra_probe(t) && now.ms >= t->probe.deadline.ms)
+			handle_deadline(h, t, now);
 		running += has_extra_probe(t);
+		awaited += hf_verification_next_probe(t).ms != HF_NEVER;
 	}
-	for (uint32_t i = 0; i < h->target_count; i++) {
+	h->has_verifications = running || awaited;
+	for (uint32_t i = 0; h->has_verifications && i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 		const struct hf_ms due = hf_verification_next_probe(t);
 
 		if (now.ms < due.ms) {
 			hf_health_wake_at(h, due);
-		} else if (!t->probe_id && running < EXTRA_PROBES_MAX) {
+		} else if (!t->probe.id && running < EXTRA_PROBES_MAX) {
 			start_probe(h, t, true, now);
 			running++;
 		}
 		if (has_extra_probe(t))
-			hf_health_wake_at(h, t->probe_deadline);
+			hf_health_wake_at(h, t->probe.deadline);
 	}
+}
+
+static bool is_overdue(const struct hf_health_target *t, struct hf_ms now)
+{
+	if (!t->is_checked_here || !t->pool->check.type)
+		return false;
+	return t->lost_probes ||
+	       (t->probe.id ? t->probe.extension_ms > OVERDUE_MS + t->rules.timeout
+			    : now.ms - t->check.next_probe.ms > OVERDUE_MS);
+}
+
+static void count_overdue(struct hf_health *h, struct hf_ms now)
+{
+	h->summary.overdue = 0;
+	for (uint32_t i = 0; i < h->target_count; i++)
+		h->targets[i].pool_health->overdue = 0;
+	for (uint32_t i = 0; i < h->target_count; i++) {
+		if (!is_overdue(&h->targets[i], now))
+			continue;
+		h->targets[i].pool_health->overdue++;
+		h->summary.overdue++;
+	}
+	h->summary.overdue_since.ms =
+		h->summary.overdue ? h->summary.overdue_since.ms ?: now.ms : 0;
 }
 
 /* Refreshes votes and verdicts, and removes expired KV entries. */
@@ -355,10 +463,12 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 		h->withheld_review_at.ms = HF_NEVER;
 		hf_restore_expire_verdicts(h, now);
 		hf_overrides_tick(h, now);
+		hf_overrides_prune(h, now);
 		if (hf_shared_expire(h->shared, now))
 			h->callbacks.on_change(h->context);
 		hf_checkers_tick(h, now);
 		hf_voting_update_all(h, now);
+		count_overdue(h, now);
 	}
 	hf_health_wake_at(h, HF_MS(h->last_housekeeping.ms + HOUSEKEEPING_MS));
 	hf_health_wake_at(h, h->withheld_review_at);
@@ -369,6 +479,25 @@ static void do_housekeeping(struct hf_health *h, struct hf_ms now)
 		h->callbacks.on_change(h->context);
 	}
 	hf_health_wake_for_weights(h, stamp, now);
+}
+
+/* Ticks may all be a little late, and probes must still time out. The kernel answers for a socket
+ * meanwhile, so only the longest delay counts. A command is delayed by each, up to its timeout. */
+static void extend_probe(struct hf_health_target *t, struct hf_ms due, struct hf_ms now)
+{
+	const int64_t late_ms = now.ms - due.ms;
+	const int64_t total_ms = t->pool->check.command
+					 ? MIN(t->probe.extension_ms + late_ms, t->probe.timeout_ms)
+					 : 0;
+	const int64_t added_ms = MAX(total_ms, late_ms) - t->probe.extension_ms;
+
+	if (late_ms >= FROZEN_MS) {
+		t->probe.deadline = hf_deadline_extend_if_late(t->probe.deadline, due, now);
+	} else if (added_ms > 0) {
+		t->probe.deadline.ms =
+			MAX(t->probe.deadline.ms + added_ms, now.ms + HF_TIMER_LATE_MS);
+		t->probe.extension_ms += added_ms;
+	}
 }
 
 /* If this tick is late, answers may be waiting unread through this node's own fault. So running
@@ -383,8 +512,8 @@ static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
-		if (t->probe_id)
-			t->probe_deadline = hf_deadline_extend_if_late(t->probe_deadline, due, now);
+		if (t->probe.id)
+			extend_probe(t, due, now);
 		/* The time in which this node was frozen does not count as the backend's
 		 * silence. */
 		if (now.ms - due.ms >= FROZEN_MS)
@@ -394,27 +523,23 @@ static void extend_deadlines_if_late(struct hf_health *h, struct hf_ms now)
 
 void hf_health_tick(struct hf_health *h, struct hf_ms now)
 {
-	const uint64_t probe_limit = h->counters.probes + PROBES_PER_TICK;
+	struct tick_budget budget = { .sockets = SOCKETS_PER_TICK, .commands = COMMANDS_PER_TICK };
 	const uint32_t first = h->next_target;
 
 	extend_deadlines_if_late(h, now);
+	h->ticks++;
 	h->deadline.ms = HF_NEVER;
 	h->is_failover_delay_running = false;
 	/* syncd, the cluster daemon, has been disconnected for too long, so this node decides
 	 * alone. */
 	if (now.ms >= h->alone_at.ms)
-		hf_connectivity_set_alone(h, now);
+		hf_health_set_nodes(h, NULL, 0, now);
 	hf_health_wake_at(h, h->alone_at);
 	for (uint32_t i = 0; i < h->target_count; i++) {
-		const uint32_t index = (first + i) % h->target_count;
-		const bool may_start = h->counters.probes < probe_limit;
+		struct hf_health_target *t = &h->targets[(first + i) % h->target_count];
 
-		if (h->targets[index].is_checked_here)
-			tick_target(h, &h->targets[index], may_start, now);
-		/* If the limit is reached, the next tick continues with the first target that was
-		 * not allowed to start a probe. */
-		if (may_start)
-			h->next_target = index + 1;
+		if (t->is_checked_here)
+			tick_target(h, t, &budget, now);
 	}
 	run_extra_probes(h, now);
 	do_housekeeping(h, now);

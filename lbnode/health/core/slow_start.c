@@ -1,13 +1,10 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Gives a slow start (a gradually rising weight) to a backend that service discovery has added to a
- * pool. Normally a slow start begins when health checks find a backend up again. But a service
- * registry drops a backend while it restarts, so checks may never have found it down.
+ * Gives a slow start to a backend that discovery has added, or whose drain has ended. It may have
+ * restarted meanwhile, although no check has found it down.
  *
- * All nodes must use the same weights. So the first node that learns of the backend publishes the
- * start time in the cluster's KV store. The entry's body is that time as a stamp (tenths of a
- * second on the cluster's clock), or empty once the backend is removed. A member is a backend in a
- * pool, and a target (`t`) is its health check state, or NULL if it has no check.
+ * All nodes must use the same weights, so they publish the start in the KV store. The entry's body
+ * is that stamp, or empty once the backend is removed.
  */
 #include "lbnode/health/core/internal.h"
 
@@ -16,22 +13,13 @@
 #define LAG_MAX (600 * HF_STAMPS_PER_SECOND)
 /* A member that served within this time needs no slow start when it is listed again. */
 #define RECOVERY_MS 60000
-/* No new slow start is published if the KV store has this many entries. The remaining space is left
- * to health results and operators' commands. */
-#define KV_COUNT_MAX (HF_KV_ENTRIES_MAX / 8)
 
-static bool has_slow_starts(const struct hf_config_pool *pool)
-{
-	return pool->slow_start_ms && hf_config_has_discovery(&pool->discover);
-}
-
-/* Returns when the slow start of the member with this key began, or 0 if none is published. */
 struct hf_stamp hf_slow_start_read(const struct hf_health *h, const struct hf_config_pool *pool,
 				   uint64_t member)
 {
-	const struct hf_member_kv_key key = { HF_KV_SLOW_START, member, 0 };
 	const struct hf_kv_entry *entry =
-		has_slow_starts(pool) ? hf_member_kv_find(h->store, key) : NULL;
+		pool->slow_start_ms ? hf_member_kv_find(h->store, HF_KV_SLOW_START, member, 0)
+				    : NULL;
 	struct hf_stamp start = HF_STAMP(0);
 
 	if (entry && entry->body_length >= sizeof(start))
@@ -55,10 +43,8 @@ static void publish_start(struct hf_health *h, const struct hf_config_pool *pool
 static bool has_served_recently(const struct hf_health *h, const struct hf_health_target *t,
 				struct hf_ms now)
 {
-	const struct hf_verdict verdict = hf_verdict_read(h->store, t->key);
-
 	return t->last_unlisted_use.ms && now.ms - t->last_unlisted_use.ms < RECOVERY_MS &&
-	       hf_verdict_is_up(&verdict);
+	       hf_stored_verdict_is_up(h->store, t->key);
 }
 
 static void on_member_added_or_removed(struct hf_health *h, const struct hf_config_pool *pool,
@@ -72,8 +58,6 @@ static void on_member_added_or_removed(struct hf_health *h, const struct hf_conf
 	 * needs one only if it has no start time yet, and has not served recently. */
 	if (m->is_removed ? !is_published : is_published || (t && has_served_recently(h, t, now)))
 		return;
-	if (!is_published && hf_kv_count(h->store) >= KV_COUNT_MAX)
-		return;
 	publish_start(h, pool, key, m->is_removed, now);
 	if (t)
 		t->awaits_slow_start = !m->is_removed;
@@ -82,21 +66,17 @@ static void on_member_added_or_removed(struct hf_health *h, const struct hf_conf
 void hf_slow_start_on_members_set(struct hf_health *h, const struct hf_pool_members *pool,
 				  struct hf_ms now)
 {
-	for (uint32_t i = 0; has_slow_starts(pool->config) && i < hf_members_total(pool); i++)
+	for (uint32_t i = 0; pool->config->slow_start_ms && i < hf_members_total(pool); i++)
 		if (pool->member[i].is_just_added_or_removed)
 			on_member_added_or_removed(h, pool->config, &pool->member[i], now);
 }
 
-/* Restarts the slow start when the member is first up, since a registry may list a backend long
- * before it passes its health check. */
+/* Begins the slow start anew when the member is first up, which may be long after it was listed or
+ * undrained. */
 void hf_slow_start_update(struct hf_health *h, struct hf_health_target *t, struct hf_ms now)
 {
-	struct hf_verdict verdict;
-
-	if (!t->awaits_slow_start || t->pending.reason)
-		return;
-	verdict = hf_verdict_read(h->store, t->key);
-	if (!hf_verdict_is_up(&verdict))
+	if (!t->awaits_slow_start || t->pending.reason ||
+	    !hf_stored_verdict_is_up(h->store, t->key))
 		return;
 	t->awaits_slow_start = false;
 	publish_start(h, t->pool, t->key, false, now);

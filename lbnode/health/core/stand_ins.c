@@ -9,10 +9,9 @@ static bool is_member_up(const struct hf_health *h, const struct hf_config_pool 
 	const uint64_t key = hf_health_key(pool->name, m->identity);
 	const struct hf_health_target *t = hf_health_lookup_target(h, key);
 	const struct hf_override override = hf_health_find_override(h, pool->name, m);
-	const struct hf_verdict verdict = hf_verdict_read(h->store, key);
 
 	return !hf_backend_is_drained_or_disabled(m, &override) &&
-	       (!t || (hf_verdict_is_up(&verdict) && !t->pending.reason));
+	       (!t || (hf_stored_verdict_is_up(h->store, key) && !t->pending.reason));
 }
 
 /* The old pool is asked, since a member may lose its name, and so its overrides, by the edit. */

@@ -5,12 +5,11 @@
 #ifndef HF_LBNODE_HEALTH_TARGET_H
 #define HF_LBNODE_HEALTH_TARGET_H
 
-#include "lbnode/health/core/backend_state.h"
+#include "lbnode/health/core/backend_status.h"
 #include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/rise_fall.h"
-#include "lbnode/health/core/udp_ports.h"
 
-/* What the failures since a backend's last passed check have shown (failover_delay.h). A backend is
+/* What the failures since a backend's last passed check have shown (failover_delay.c). A backend is
  * silent if its probes get no answer at all. */
 struct hf_failover_delay {
 	bool is_silent;
@@ -38,8 +37,11 @@ struct hf_pool_contact {
 /* State that the targets of one pool share. */
 struct hf_pool_health {
 	const struct hf_pool_members *members;
+	uint32_t index;
 	uint64_t hash; /* of its name */
 	struct hf_pool_contact contact;
+	uint32_t overdue;	  /* targets that are not checked on time */
+	uint32_t last_start_tick; /* the last tick that has started a probe */
 	bool has_contacts;	  /* this node reaches some member */
 	bool is_lacked_somewhere; /* some node lacks contact */
 	/* The rest detects that all members are silent at once (pool_silence.c). */
@@ -80,7 +82,14 @@ struct hf_verification {
 	bool is_stale_probe; /* the target's last probe was started with the old check */
 };
 
-/* A member of a pool whose backends are checked, by this node or others. */
+struct hf_probe_run {
+	uint32_t id; /* 0: no probe is running */
+	uint32_t timeout_ms;
+	struct hf_ms deadline;
+	uint32_t extension_ms; /* added to the deadline because this node was busy */
+};
+
+/* A member of a pool, unless it has `check: false`. */
 struct hf_health_target {
 	/* Identifies the member on all nodes (hf_health_key()). */
 	uint64_t key;
@@ -88,6 +97,7 @@ struct hf_health_target {
 	const struct hf_pool_member *member;
 	struct hf_pool_health *pool_health;
 	struct hf_rise_fall_rules rules;
+	struct hf_server_view server;
 	bool is_checked_here;	/* this node checks the target */
 	bool is_own_host;	/* the backend is this machine */
 	bool has_passed;	/* a probe has passed since this node started checking it */
@@ -101,9 +111,8 @@ struct hf_health_target {
 	/* A configuration edit has just changed `key`: the backend's address, or its pool's name or
 	 * tunnel. */
 	bool has_new_key;
-	uint32_t probe_id;	     /* ID of the running probe; 0: none is running */
-	struct hf_ms probe_deadline; /* when the running probe times out */
-	uint32_t probe_timeout_ms;   /* the timeout of the running probe */
+	struct hf_probe_run probe;
+	uint32_t lost_probes;	     /* since the last result, through this node's own fault */
 	struct hf_ms probe_duration; /* how long the last probe took, until its answer or timeout */
 	/* This node's own result, and the time of its next probe. */
 	struct hf_rise_fall check;
@@ -114,7 +123,7 @@ struct hf_health_target {
 	struct hf_stamp result_since;
 	struct hf_cause cause; /* cause of the last failure */
 	/* Until this time, one failed probe may mark the backend down, because the cluster has lost
-	 * the node on the same machine (fast_fail.h). 0: that node is present, or there is none. */
+	 * the node on the same machine (fast_fail.c). 0: that node is present, or there is none. */
 	struct hf_ms fast_fail_until;
 	/* The node on the backend's host has died, rather than left in an orderly way. */
 	bool has_node_died;
@@ -123,7 +132,7 @@ struct hf_health_target {
 	 * withholds its "down" vote until a probe fails at this time or later. */
 	struct hf_ms recheck_at;
 	/* This node withholds its "down" vote until clients arrive here, since the backend may
-	 * still be serving them on the other side of a partition (split_brain.c). */
+	 * still be serving them on the other side of a partition (cut_off.c). */
 	bool awaits_clients;
 	struct hf_pending pending;
 	struct hf_verification verification;
@@ -156,7 +165,6 @@ struct hf_health_target {
 	struct hf_ms new_primary_since;
 	/* Another backend has been the primary for so long that this one must never serve again. */
 	bool is_replaced_primary;
-	enum hf_udp_ports udp_ports;
 };
 
 /* Whether this node can test only that the target's kernel answers. With `through: local`, the real
@@ -165,6 +173,23 @@ struct hf_health_target {
 static inline bool hf_health_probes_host_only(const struct hf_health_target *t)
 {
 	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && !t->is_own_host;
+}
+
+/* Whether the target is this machine, and only this machine can run its check. */
+static inline bool hf_health_is_self_checked(const struct hf_health_target *t)
+{
+	return t->pool->check.through == HF_CONFIG_THROUGH_LOCAL && t->is_own_host;
+}
+
+/* Whether the target's pool has failovers, and this node has not confirmed the target as down. */
+static inline bool hf_failover_delay_is_unconfirmed(const struct hf_health_target *t)
+{
+	return hf_config_pool_fails_over(t->pool) && !t->failover.is_confirmed;
+}
+
+static inline bool hf_failover_delay_is_running(const struct hf_health_target *t)
+{
+	return t->failover.is_silent && hf_failover_delay_is_unconfirmed(t);
 }
 
 /* Whether the target is silent (gives no answer), and all other members of its pool may be silent

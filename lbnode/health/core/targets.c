@@ -19,7 +19,6 @@
 #include <sys/param.h>
 
 #include "lbnode/discovery/core/identity.h"
-#include "lbnode/health/core/active.h"
 #include "lbnode/health/core/internal.h"
 
 /* Returns the same backend's target from before the change, or NULL. `old_pool` is the pool before
@@ -44,7 +43,8 @@ static struct hf_health_target *find_old_target(const struct hf_health *h,
 static void inherit_server_state(struct hf_health_target *t, const struct hf_health_target *old)
 {
 	t->is_own_host = old->is_own_host;
-	t->has_answered = old->has_answered;
+	t->server = old->server;
+	t->has_answered = old->has_answered && t->pool->check.type;
 	t->is_answer_missing = old->is_answer_missing && !t->member->is_removed;
 	t->is_out_of_service = old->is_out_of_service;
 	t->out_of_service_since = old->out_of_service_since;
@@ -60,7 +60,6 @@ static void inherit_server_state(struct hf_health_target *t, const struct hf_hea
 	t->fallback_until.ms = MAX(t->fallback_until.ms, old->fallback_until.ms);
 	t->new_primary_since = old->new_primary_since;
 	t->is_replaced_primary = old->is_replaced_primary;
-	t->udp_ports = old->udp_ports;
 }
 
 /* Copies the state of a target that this node checks, including its running probe if possible. */
@@ -90,22 +89,14 @@ static void inherit_check_state(struct hf_health *h, struct hf_health_target *t,
 		return;
 	t->check = old->check;
 	t->probe_duration = old->probe_duration;
+	t->lost_probes = old->lost_probes;
 	/* hf_verification_init() decides about a probe that only verifies a changed check. */
 	if (old->verification.is_extra_probe)
 		return;
 	if (t->pool->check.through != old->pool->check.through)
 		return; /* the running probe's tunnel may be gone */
-	t->probe_id = old->probe_id;
-	t->probe_deadline = old->probe_deadline;
-	t->probe_timeout_ms = old->probe_timeout_ms;
-	old->probe_id = 0;
-}
-
-static bool is_verdict_up(const struct hf_health *h, uint64_t key)
-{
-	const struct hf_verdict verdict = hf_verdict_read(h->store, key);
-
-	return hf_verdict_is_up(&verdict);
+	t->probe = old->probe;
+	old->probe.id = 0;
 }
 
 /* Whether the target was listed, or served as a fallback. `old` may be NULL. */
@@ -136,7 +127,7 @@ static bool has_serving_old_backend(const struct hf_health *h, const struct hf_p
 			hf_health_find_override(h, pool->config->name, m);
 
 		if (was_in_pool(old) && (pool->config->fails_closed ||
-					 (is_verdict_up(h, old->key) &&
+					 (hf_stored_verdict_is_up(h->store, old->key) &&
 					  !hf_backend_is_drained_or_disabled(m, &override))))
 			return true;
 	}
@@ -151,7 +142,8 @@ static bool must_pass_first(const struct hf_health *h, const struct hf_pool_memb
 	/* Two groups may already be serving on other nodes, and are exempt: the members at this
 	 * node's start (is_configured is still false), and discovered ones (from index
 	 * backend_count on). */
-	return pool->config->fails_closed && h->is_configured && i < pool->config->backend_count;
+	return pool->config->check.type && pool->config->fails_closed && h->is_configured &&
+	       i < pool->config->backend_count;
 }
 
 /* Whether the i-th member was added to the configuration while lbnode was not running. Other nodes
@@ -179,10 +171,13 @@ static void inherit_target(struct hf_health *h, struct hf_health_target *t,
 	 * other means: a removed one can no longer be a fallback, and a listed one must pass a
 	 * check. */
 	if (t->has_new_key && t->member->is_removed)
-		t->fallback_until = is_verdict_up(h, old->key) ? t->fallback_until : HF_MS(0);
+		t->fallback_until =
+			hf_stored_verdict_is_up(h->store, old->key) ? t->fallback_until : HF_MS(0);
 	else if (t->has_new_key)
-		t->has_just_joined = !is_verdict_up(h, old->key) || !is_verdict_up(h, t->key);
-	else if (old->is_checked_here)
+		t->has_just_joined = !hf_stored_verdict_is_up(h->store, old->key) ||
+				     !hf_stored_verdict_is_up(h->store, t->key);
+	/* The failures of a check end with it. */
+	else if (old->is_checked_here && (t->pool->check.type || !old->pool->check.type))
 		inherit_check_state(h, t, old, now);
 }
 
@@ -204,7 +199,7 @@ static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 	const struct hf_pool_members *pool = t->pool_health->members;
 	const uint32_t i = t->member - pool->member;
 
-	if (is_added_at_start(h, pool->config, old_pool, i)) {
+	if (pool->config->check.type && is_added_at_start(h, pool->config, old_pool, i)) {
 		t->pending = (struct hf_pending){ HF_REASON_ADDED,
 						  .since = hf_shared_stamp(h->shared, now) };
 		return;
@@ -212,8 +207,18 @@ static void init_joined_target(struct hf_health *h, struct hf_health_target *t,
 	t->has_new_key = h->is_configured && has_new_address(pool->config, old_pool, i);
 	/* Wait for a check if the pool can afford that, if it fails closed, or if this key was last
 	 * known as down. */
-	t->has_just_joined = has_other_backend || must_pass_first(h, pool, i) ||
-			     ((t->has_new_key || t->is_relisted) && !is_verdict_up(h, t->key));
+	t->has_just_joined =
+		has_other_backend || must_pass_first(h, pool, i) ||
+		((t->has_new_key || t->is_relisted) && !hf_stored_verdict_is_up(h->store, t->key));
+}
+
+/* Without a check, the results come from evidence that has been confirmed already. */
+static struct hf_rise_fall_rules rules_of(const struct hf_config_check *check)
+{
+	if (!check->type)
+		return (struct hf_rise_fall_rules){ .interval = 1000, .fall = 3, .rise = 1 };
+	return (struct hf_rise_fall_rules){ check->interval_ms, check->timeout_ms, check->fall,
+					    check->rise };
 }
 
 /* Creates the targets of one pool, and returns their number. */
@@ -230,15 +235,14 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 		const struct hf_pool_member *member = &pool->member[i];
 
 		pool_health->has_unchecked |= member->is_unchecked && !member->is_removed;
-		if (!hf_health_is_member_checked(pool, i))
+		if (member->is_unchecked)
 			continue;
 		*t = (struct hf_health_target){
 			.key = hf_health_key(pool->config->name, member->identity),
 			.pool = pool->config,
 			.member = member,
 			.pool_health = pool_health,
-			.rules = { check->interval_ms, check->timeout_ms, check->fall,
-				   check->rise },
+			.rules = rules_of(check),
 			.is_fallback = member->removal.was_fallback_elsewhere,
 			.fallback_until = member->removal.initial_fallback_until,
 		};
@@ -255,8 +259,7 @@ static uint32_t fill_targets(struct hf_health *h, struct hf_pool_health *pool_he
 	return t - targets;
 }
 
-/* Withdraws "down" verdicts, and this node's votes for them, for members without a health check,
- * which count as up. Otherwise they would apply again as soon as the member gets a check. */
+/* Withdraws the "down" verdicts that a former check has left, and this node's votes for them. */
 static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_members *pool,
 				     struct hf_ms now)
 {
@@ -264,12 +267,16 @@ static void clear_unchecked_verdicts(struct hf_health *h, const struct hf_pool_m
 	struct hf_health_kv_buf buf;
 
 	for (uint32_t i = 0; i < pool->count; i++) {
-		uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
+		const uint64_t key = hf_health_key(pool->config->name, pool->member[i].identity);
+		const struct hf_verdict verdict = hf_verdict_read(h->store, key);
+		const struct hf_verdict up = { verdict.incarnation + 1, .since = stamp };
 
-		if (hf_health_is_member_checked(pool, i))
+		if (!pool->member[i].is_unchecked &&
+		    (pool->config->check.type || hf_verdict_is_up(&verdict) ||
+		     hf_verdict_is_about_server(&verdict)))
 			continue;
-		if (hf_verdict_build_forced_up(&buf, h->store, key, stamp))
-			hf_shared_put_and_send(h->shared, &buf.entry);
+		if (!hf_verdict_is_up(&verdict))
+			hf_health_publish_verdict(h, key, &up, stamp);
 		if (hf_vote_build(&buf, h->store, key, hf_shared_self_id(h->shared), true, NULL,
 				  stamp, hf_shared_version_now(h->shared, now)))
 			hf_shared_put_and_send(h->shared, &buf.entry);
@@ -298,7 +305,8 @@ static void record_departures(struct hf_health *h, const struct hf_health_target
 static void select_connectivity_targets(struct hf_health_target *targets, uint32_t count)
 {
 	for (uint32_t i = 0, chosen = 0; i < count && chosen < CONNECTIVITY_TARGETS_MAX; i++) {
-		targets[i].is_connectivity_target = !targets[i].member->is_removed;
+		targets[i].is_connectivity_target =
+			targets[i].pool->check.type && !targets[i].member->is_removed;
 		chosen += targets[i].is_connectivity_target;
 	}
 }
@@ -310,7 +318,8 @@ static void init_pool(const struct hf_health *h, const struct hf_all_members *me
 	const struct hf_pool_health *old = NULL;
 
 	pool->members = &members->pools[p];
-	pool->hash = hf_health_key(pool->members->config->name, 0);
+	pool->index = p;
+	pool->hash = hf_name_key(pool->members->config->name);
 	if (h->is_configured && h->members && h->members->config == members->config)
 		old = &h->pools[p];
 	else if (h->is_configured && edit && edit->old_pool[p])
@@ -360,16 +369,11 @@ static int replace_targets(struct hf_health *h, const struct hf_all_members *mem
 static int apply_edit_to_decisions(struct hf_health *h, const struct hf_all_members *members,
 				   const struct hf_config_edit *edit, struct hf_ms now)
 {
-	struct hf_health_kv_buf buf;
-
-	for (uint32_t p = 0; p < members->config->pool_count; p++) {
-		const struct hf_config_pool *old = edit->old_pool[p];
-
-		if (old && hf_active_build_after_edit(&buf, h->store,
-						      &h->members->pools[old - edit->old->pools],
-						      &members->pools[p]))
-			hf_shared_publish(h->shared, buf.entry, now);
-	}
+	for (uint32_t p = 0; p < members->config->pool_count; p++)
+		if (edit->old_pool[p])
+			hf_active_apply_edit(
+				h, &h->members->pools[edit->old_pool[p] - edit->old->pools],
+				&members->pools[p], now);
 	return hf_override_renames_apply(h, edit, now);
 }
 

@@ -20,7 +20,7 @@ static void probe_at_once(struct hf_health *h, struct hf_health_target *t, struc
 /* Updates whether the target is drained or disabled. If that has just ended, makes the target
  * pending until a check passes at `since` or later. */
 static void update_out_of_service(struct hf_health *h, struct hf_health_target *t,
-				  struct hf_stamp since, struct hf_ms now)
+				  struct hf_stamp since, bool was_end_missed, struct hf_ms now)
 {
 	const struct hf_override override = hf_health_find_override(h, t->pool->name, t->member);
 	const bool was_out_of_service = t->is_out_of_service;
@@ -28,8 +28,9 @@ static void update_out_of_service(struct hf_health *h, struct hf_health_target *
 	t->is_out_of_service = hf_backend_is_drained_or_disabled(t->member, &override);
 	if (t->is_out_of_service && !was_out_of_service)
 		t->out_of_service_since = hf_shared_stamp(h->shared, now);
-	if (t->is_out_of_service || !was_out_of_service)
+	if (t->is_out_of_service || !(was_out_of_service || (was_end_missed && !t->has_passed)))
 		return;
+	t->awaits_slow_start |= was_out_of_service && t->pool->slow_start_ms;
 	t->pending = (struct hf_pending){ HF_REASON_RETURNED, .since = since };
 	probe_at_once(h, t, now);
 	hf_voting_update(h, t, now);
@@ -57,12 +58,9 @@ void hf_undrain_handle_override(struct hf_health *h, const struct hf_override *o
 	for (uint32_t i = 0; i < h->target_count; i++) {
 		struct hf_health_target *t = &h->targets[i];
 
-		if (strcmp(t->member->name, backend) != 0)
-			continue;
-		/* Pretend that the backend was drained until now, so that the next call makes it
-		 * pending. */
-		t->is_out_of_service |= was_end_missed && !t->has_passed;
-		update_out_of_service(h, t, HF_STAMP(MIN(changed.tenths, latest)), now);
+		if (strcmp(t->member->name, backend) == 0)
+			update_out_of_service(h, t, HF_STAMP(MIN(changed.tenths, latest)),
+					      was_end_missed, now);
 	}
 }
 
@@ -73,5 +71,5 @@ void hf_undrain_on_members_set(struct hf_health *h, struct hf_health_target *t, 
 		hf_stamp_before(hf_shared_stamp(h->shared, now), HF_AGE(LIST_LOAD_SKEW));
 
 	update_out_of_service(h, t, HF_STAMP(MAX(since.tenths, t->out_of_service_since.tenths + 1)),
-			      now);
+			      false, now);
 }

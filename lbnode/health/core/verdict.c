@@ -1,19 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * Encodes votes and verdicts as entries of the key-value (KV) store that all nodes replicate, and
- * counts the votes (hf_verdict_build_from_votes()).
- *
- * A backend's **verdict** is the health result that all nodes use. It is a counter, the
- * **incarnation**: even means up, and odd means down. Up to three nodes, the **checkers**, check
- * the backend. A checker that disagrees with the verdict publishes an opposing **vote**, and a
- * majority of those increments the counter.
- *
- * A backend that joins a pool gets an **initial** verdict: down, with a `since` of 0. It then
- * "awaits its first pass", and one vote brings it up. `since` stays 0 until it next goes down.
- *
- * The *_build*() functions fill `out` with an entry; those that return a bool return false if
- * nothing needs to be published. Their `stamp` is the cluster's time, in tenths of a second.
- */
+/* Encodes votes and verdicts as entries of the KV store, and counts the votes. */
 #include "lbnode/health/core/verdict.h"
 
 #include <sodium.h>
@@ -22,11 +8,6 @@
 #include <sys/param.h>
 
 #include "lib/base/text.h"
-
-/* An entry's key is its kind (1 byte) and `member_key` (8 bytes), a hash that identifies the
- * backend in its pool. A vote's key also has the checker's ID (8 bytes). */
-#define VERDICT_KEY_LENGTH 9
-#define VOTE_KEY_LENGTH	   17
 
 /* After a cause's text and its NUL come a byte that is 1 if the failure is tentative, and the code.
  * That has its high bit set, because 0.5.0 takes any bytes 0 and 1 in a row for "tentative". */
@@ -84,40 +65,21 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t me
 	return found;
 }
 
-static uint16_t write_entry_key(uint8_t out[VOTE_KEY_LENGTH], char kind, uint64_t member_key,
-				uint64_t checker)
-{
-	out[0] = kind;
-	memcpy(out + 1, &member_key, 8);
-	if (kind != HF_KV_VOTE)
-		return VERDICT_KEY_LENGTH;
-	memcpy(out + 9, &checker, 8);
-	return VOTE_KEY_LENGTH;
-}
-
-static const struct hf_kv_entry *find_entry(const struct hf_kv_store *store, char kind,
-					    uint64_t member_key, uint64_t checker)
-{
-	uint8_t bytes[VOTE_KEY_LENGTH];
-
-	return hf_kv_find(store, bytes, write_entry_key(bytes, kind, member_key, checker));
-}
-
-/* Returns the ID of the node that is itself this backend and runs its own check, or 0. That node is
- * the author of an entry without a body. */
+/* The node is the author of an entry without a body. */
 uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t member_key)
 {
-	const struct hf_kv_entry *entry = find_entry(store, HF_KV_SELF_CHECKER, member_key, 0);
+	const struct hf_kv_entry *entry =
+		hf_member_kv_find(store, HF_KV_SELF_CHECKER, member_key, 0);
 
 	return entry ? entry->author : 0;
 }
 
-void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t member_key)
+void hf_self_checker_publish(struct hf_shared_state *shared, uint64_t member_key, struct hf_ms now)
 {
-	memset(out, 0, sizeof(*out));
-	out->entry.key = out->key;
-	out->entry.key_length = write_entry_key(out->key, HF_KV_SELF_CHECKER, member_key, 0);
-	out->entry.body = out->body;
+	const struct hf_member_kv_key key = { HF_KV_SELF_CHECKER, member_key, 0 };
+
+	if (hf_self_checker_read(hf_shared_store(shared), member_key) != hf_shared_self_id(shared))
+		hf_shared_publish(shared, hf_member_kv_entry(&key, "", 0, HF_STAMP(0)), now);
 }
 
 uint16_t hf_cause_encode(uint8_t *out, const struct hf_cause *cause, bool is_tentative)
@@ -145,12 +107,12 @@ static struct hf_cause read_cause(const struct hf_kv_entry *entry, uint16_t offs
 	if (offset + length + HF_CAUSE_TRAILER_SIZE > entry->body_length)
 		return cause;
 	*is_tentative = trailer[1] == 1;
-	if (hf_cause_code_is_valid(trailer[2] ^ CODE_FLAG))
+	if ((trailer[2] ^ CODE_FLAG) < HF_CAUSE_CODES)
 		cause.code = trailer[2] ^ CODE_FLAG;
 	return cause;
 }
 
-void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
+void hf_vote_mark_tentative(struct hf_health_kv_buf *out)
 {
 	/* A vote that is withdrawn has no body. */
 	if (out->entry.body_length)
@@ -161,13 +123,14 @@ void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out)
  * upper 32 bits, and the stamp of publication in the lower. */
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key)
 {
-	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VERDICT, member_key, 0);
+	const struct hf_kv_entry *entry = hf_member_kv_find(store, HF_KV_VERDICT, member_key, 0);
 	struct hf_verdict verdict = { 0 };
 
 	if (!entry || entry->body_length < HF_VERDICT_CAUSE_OFFSET)
 		return verdict;
 	verdict.incarnation = entry->version >> 32;
-	verdict.expires.tenths = entry->expires.tenths;
+	verdict.expires = entry->expires;
+	verdict.version = entry->version;
 	memcpy(&verdict.since, entry->body, 4);
 	verdict.cause = read_cause(entry, HF_VERDICT_CAUSE_OFFSET, &verdict.is_tentative);
 	return verdict;
@@ -178,16 +141,11 @@ bool hf_verdict_awaits_first_result(const struct hf_verdict *verdict)
 	return hf_verdict_awaits_first_pass(verdict) && verdict->cause.code == HF_CAUSE_NOT_CHECKED;
 }
 
-bool hf_verdict_is_refusal(const struct hf_verdict *verdict)
-{
-	return !hf_verdict_is_up(verdict) && verdict->cause.code == HF_CAUSE_REFUSED;
-}
-
 /* A vote's body has 1 for up or 0 for down (1 byte), and the cause. It is empty once the checker
  * has withdrawn its vote. */
 struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker)
 {
-	const struct hf_kv_entry *entry = find_entry(store, HF_KV_VOTE, member_key, checker);
+	const struct hf_kv_entry *entry = hf_member_kv_find(store, HF_KV_VOTE, member_key, checker);
 	struct hf_vote vote = { 0 };
 
 	if (!entry)
@@ -229,31 +187,23 @@ static struct hf_vote read_current_vote(const struct hf_kv_store *store, uint64_
 	return vote;
 }
 
-/* Appends the cause at `cause_offset`, and points the entry at its key and body. */
-static void finish_entry(struct hf_health_kv_buf *out, uint16_t key_length, uint16_t cause_offset,
-			 const struct hf_cause *cause)
-{
-	out->entry.key = out->key;
-	out->entry.key_length = key_length;
-	out->entry.body = out->body;
-	out->entry.body_length =
-		cause_offset + hf_cause_encode(out->body + cause_offset, cause, false);
-}
-
 /* Whether the vote is not yet due for a refresh. */
 static bool is_fresh(const struct hf_vote *vote, struct hf_stamp stamp)
 {
 	return vote->expires.tenths > stamp.tenths + HF_VOTE_TTL - HF_VOTE_REFRESH;
 }
 
-/* Sets the version, author and expiry of a vote's entry. */
-static void init_vote_entry(struct hf_health_kv_buf *out, const struct hf_vote *old, uint64_t self,
-			    struct hf_stamp stamp, uint64_t version)
+static void build_vote(struct hf_health_kv_buf *out, uint64_t member_key, uint64_t self, bool up,
+		       const struct hf_cause *cause, struct hf_stamp stamp, uint64_t version)
 {
-	memset(out, 0, sizeof(*out));
-	out->entry.version = version > old->version ? version : old->version + 1;
+	const uint16_t length = hf_cause_encode(out->body + HF_VOTE_CAUSE_OFFSET, cause, false);
+
+	out->key = (struct hf_member_kv_key){ HF_KV_VOTE, member_key, self };
+	out->body[0] = up;
+	out->entry = hf_member_kv_entry(&out->key, out->body, HF_VOTE_CAUSE_OFFSET + length,
+					HF_STAMP(stamp.tenths + HF_VOTE_TTL));
+	out->entry.version = version;
 	out->entry.author = self;
-	out->entry.expires = HF_STAMP(stamp.tenths + HF_VOTE_TTL);
 }
 
 bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
@@ -275,10 +225,8 @@ bool hf_vote_build(struct hf_health_kv_buf *out, const struct hf_kv_store *store
 		return false;
 	if (own_vote.exists && own_vote.up == up && is_fresh(&own_vote, stamp))
 		return false;
-	init_vote_entry(out, &own_vote, self, stamp, version);
-	out->body[0] = up;
-	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self),
-		     HF_VOTE_CAUSE_OFFSET, up || !disagrees ? &no_cause : cause);
+	build_vote(out, member_key, self, up, up || !disagrees ? &no_cause : cause, stamp,
+		   MAX(version, own_vote.version + 1));
 	if (!disagrees)
 		out->entry.body_length = 0; /* withdraws the vote */
 	return true;
@@ -304,9 +252,7 @@ bool hf_vote_build_for_cause(struct hf_health_kv_buf *out, const struct hf_kv_st
 
 	if (hf_verdict_is_up(&verdict) || (!is_outdated && !is_due))
 		return false;
-	init_vote_entry(out, &own_vote, self, stamp, version);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VOTE, member_key, self),
-		     HF_VOTE_CAUSE_OFFSET, cause);
+	build_vote(out, member_key, self, false, cause, stamp, MAX(version, own_vote.version + 1));
 	return true;
 }
 
@@ -347,71 +293,48 @@ struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict)
 	return verdict->since.tenths ? verdict->since : published_at(verdict);
 }
 
-static void build_verdict_entry(struct hf_health_kv_buf *out, uint64_t member_key,
-				const struct hf_verdict *verdict, const struct hf_cause *cause,
-				struct hf_stamp stamp)
+void hf_verdict_build(struct hf_health_kv_buf *out, uint64_t member_key,
+		      const struct hf_verdict *verdict, struct hf_stamp stamp)
 {
-	memset(out, 0, sizeof(*out));
-	out->entry.version = (uint64_t)verdict->incarnation << 32 | stamp.tenths;
-	out->entry.expires = HF_STAMP(stamp.tenths + verdict_ttl(verdict));
-	memcpy(out->body, &verdict->since, 4);
-	finish_entry(out, write_entry_key(out->key, HF_KV_VERDICT, member_key, 0),
-		     HF_VERDICT_CAUSE_OFFSET, cause);
-	if (verdict->is_tentative && !hf_verdict_is_up(verdict))
-		hf_health_kv_mark_tentative(out);
+	const uint16_t length =
+		hf_cause_encode(out->body + HF_VERDICT_CAUSE_OFFSET, &verdict->cause,
+				verdict->is_tentative && !hf_verdict_is_up(verdict));
+
+	out->key = (struct hf_member_kv_key){ HF_KV_VERDICT, member_key, 0 };
+	memcpy(out->body, &verdict->since, sizeof(verdict->since));
+	out->entry = hf_member_kv_entry(&out->key, out->body, HF_VERDICT_CAUSE_OFFSET + length,
+					HF_STAMP(stamp.tenths + verdict_ttl(verdict)));
+	out->entry.version =
+		MAX((uint64_t)verdict->incarnation << 32 | stamp.tenths, verdict->version + 1);
 }
 
-/* Counts the checkers' votes, and builds the opposite verdict if they overturn the current one.
- * Otherwise rebuilds the current one if it is due for a refresh. */
-bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 uint64_t member_key, const uint64_t *checkers, uint32_t count,
-				 bool is_tentative, struct hf_stamp stamp)
+bool hf_verdict_from_votes(struct hf_verdict *verdict, const struct hf_kv_store *store,
+			   uint64_t member_key, const uint64_t *checkers, uint32_t count,
+			   bool is_tentative, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = hf_verdict_read(store, member_key);
 	/* Allow one second, since the clock of the verdict's author may be slightly ahead. */
 	const struct hf_stamp latest = HF_STAMP(stamp.tenths + HF_STAMPS_PER_SECOND);
-	const struct hf_cause *cause = &verdict.cause;
-	struct hf_vote vote[HF_CHECKERS_MAX];
-	bool awaits_first_pass = hf_verdict_awaits_first_pass(&verdict), flips;
+	const struct hf_verdict old = *verdict = hf_verdict_read(store, member_key);
+	const bool awaits_first_pass = hf_verdict_awaits_first_pass(&old);
 	uint32_t opposing_votes = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		vote[i] = read_current_vote(store, member_key, checkers[i], &verdict, latest);
-		if (!vote[i].exists || vote[i].up == hf_verdict_is_up(&verdict))
+		const struct hf_vote vote =
+			read_current_vote(store, member_key, checkers[i], &old, latest);
+
+		if (!vote.exists || vote.up == hf_verdict_is_up(&old))
 			continue;
 		opposing_votes++;
-		cause = &vote[i].cause;
-		is_tentative |= vote[i].is_tentative;
+		verdict->cause = vote.cause;
+		is_tentative |= vote.is_tentative;
 	}
-	flips = 2 * opposing_votes > count || (awaits_first_pass && opposing_votes);
-	/* No refresh is needed if there is no entry, if the entry is meant to expire, or if it is
-	 * recent. */
-	if (!flips && (!verdict.incarnation || verdict_ttl(&verdict) == HF_JOINED_VERDICT_TTL ||
-		       verdict.expires.tenths > stamp.tenths + HF_VERDICT_TTL - HF_VERDICT_REFRESH))
-		return false;
-	if (flips) {
-		verdict.incarnation++;
-		verdict.since = awaits_first_pass ? HF_STAMP(0) : stamp;
-		verdict.is_tentative = is_tentative;
-	}
-	build_verdict_entry(out, member_key, &verdict, cause, stamp);
-	return true;
-}
-
-/* Rebuilds a "down" verdict as final (not tentative), and with this cause. */
-bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t member_key, const struct hf_cause *cause,
-				struct hf_stamp stamp)
-{
-	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, member_key, 0);
-	struct hf_verdict verdict = hf_verdict_read(store, member_key);
-
-	if (!old || hf_verdict_is_up(&verdict))
-		return false;
-	verdict.is_tentative = false;
-	build_verdict_entry(out, member_key, &verdict, cause, stamp);
-	if (out->entry.version <= old->version)
-		out->entry.version = old->version + 1;
+	/* An entry is refreshed unless it is meant to expire. */
+	if (2 * opposing_votes <= count && !(awaits_first_pass && opposing_votes))
+		return old.incarnation && verdict_ttl(&old) == HF_VERDICT_TTL &&
+		       old.expires.tenths <= stamp.tenths + HF_VERDICT_TTL - HF_VERDICT_REFRESH;
+	verdict->incarnation++;
+	verdict->since = awaits_first_pass ? HF_STAMP(0) : stamp;
+	verdict->is_tentative = is_tentative;
 	return true;
 }
 
@@ -423,98 +346,9 @@ bool hf_verdict_is_published_since(const struct hf_verdict *verdict, struct hf_s
 /* Returns an initial verdict, with the next odd incarnation after that of `old`. */
 struct hf_verdict hf_verdict_make_initial(const struct hf_verdict *old, struct hf_stamp stamp)
 {
-	struct hf_verdict verdict = {
+	return (struct hf_verdict){
 		.incarnation = old->incarnation + (hf_verdict_is_up(old) ? 1 : 2),
 		.expires = HF_STAMP(stamp.tenths + HF_VERDICT_TTL),
+		.cause = hf_cause_make(HF_CAUSE_NOT_CHECKED, ""),
 	};
-
-	verdict.cause = hf_cause_make(HF_CAUSE_NOT_CHECKED, "");
-	return verdict;
-}
-
-void hf_verdict_build_initial(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t member_key, struct hf_stamp stamp)
-{
-	const struct hf_verdict old = hf_verdict_read(store, member_key);
-	const struct hf_verdict verdict = hf_verdict_make_initial(&old, stamp);
-
-	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
-}
-
-void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t member_key, struct hf_stamp stamp)
-{
-	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
-
-	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
-}
-
-bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				    uint64_t member_key, const struct hf_cause *cause,
-				    struct hf_stamp stamp)
-{
-	struct hf_verdict verdict = hf_verdict_read(store, member_key);
-
-	if (!hf_verdict_awaits_first_result(&verdict) || !cause->text[0])
-		return false;
-	/* The new stamp must be later than the old one, even if the check fails in the same tenth
-	 * of a second in which the backend joined. */
-	build_verdict_entry(out, member_key, &verdict, cause,
-			    HF_STAMP(MAX(stamp.tenths, published_at(&verdict).tenths + 1)));
-	return true;
-}
-
-bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t member_key, struct hf_stamp stamp)
-{
-	struct hf_verdict verdict = hf_verdict_read(store, member_key);
-
-	if (hf_verdict_is_up(&verdict))
-		return false;
-	verdict.incarnation++;
-	verdict.since = stamp;
-	verdict.cause = no_cause;
-	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
-	return true;
-}
-
-/* Rebuilds the verdict on a backend that is gone, so that it expires within seconds and frees its
- * space in the store. */
-bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			       uint64_t member_key, struct hf_stamp stamp)
-{
-	const struct hf_kv_entry *old = find_entry(store, HF_KV_VERDICT, member_key, 0);
-	const struct hf_verdict verdict = hf_verdict_read(store, member_key);
-
-	if (!old || verdict.expires.tenths <= stamp.tenths + HF_JOINED_VERDICT_TTL)
-		return false;
-	build_verdict_entry(out, member_key, &verdict, &verdict.cause, stamp);
-	out->entry.version = MAX(out->entry.version, old->version + 1);
-	out->entry.expires.tenths = stamp.tenths + HF_VOTE_REFRESH;
-	return true;
-}
-
-/* Rebuilds the verdict after the clock has jumped from `from` to `to`, so that it keeps its age. */
-bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t member_key, struct hf_stamp from, struct hf_stamp to)
-{
-	struct hf_verdict verdict = hf_verdict_read(store, member_key);
-
-	if (!verdict.incarnation)
-		return false;
-	if (verdict.since.tenths)
-		verdict.since.tenths =
-			hf_stamp_before(to, hf_stamp_age(verdict.since, from)).tenths ?: 1;
-	build_verdict_entry(out, member_key, &verdict, &verdict.cause, to);
-	return true;
-}
-
-bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *member_key)
-{
-	bool is_verdict = entry->key[0] == HF_KV_VERDICT && entry->key_length == VERDICT_KEY_LENGTH;
-	bool is_vote = entry->key[0] == HF_KV_VOTE && entry->key_length == VOTE_KEY_LENGTH;
-
-	if (is_verdict || is_vote)
-		memcpy(member_key, entry->key + 1, 8);
-	return is_verdict || is_vote;
 }

@@ -20,8 +20,9 @@
 #ifndef HF_LBNODE_HEALTH_VERDICT_H
 #define HF_LBNODE_HEALTH_VERDICT_H
 
+#include "lbnode/cluster/core/shared_state.h"
 #include "lbnode/health/core/failure.h"
-#include "lib/cluster/kv_store.h"
+#include "lbnode/health/core/member_kv.h"
 
 #define HF_CHECKERS_MAX 3
 
@@ -40,11 +41,13 @@ struct hf_verdict {
 	/* When the verdict last changed. It is 0 in an initial verdict, and in the "up" verdict
 	 * that follows. */
 	struct hf_stamp since;
-	struct hf_stamp expires; /* when the KV entry expires */
+	/* Those of the KV entry. */
+	struct hf_stamp expires;
+	uint64_t version;
 	/* The failure, if the backend is down. */
 	struct hf_cause cause;
 	/* A tentative "down" verdict keeps new connections away, but ends no existing ones, since
-	 * the failure may be brief. The first checker that is sure (failover_delay.h) publishes it
+	 * the failure may be brief. The first checker that is sure (failover_delay.c) publishes it
 	 * again as final. */
 	bool is_tentative;
 };
@@ -60,6 +63,13 @@ static inline bool hf_verdict_awaits_first_pass(const struct hf_verdict *verdict
 	return !hf_verdict_is_up(verdict) && !verdict->since.tenths;
 }
 
+/* Whether the backend is down for a cause that needs no check (server.h). */
+static inline bool hf_verdict_is_about_server(const struct hf_verdict *verdict)
+{
+	return !hf_verdict_is_up(verdict) && (verdict->cause.code == HF_CAUSE_PORTS_CLOSED ||
+					      verdict->cause.code == HF_CAUSE_HOST_SILENT);
+}
+
 /* Whether the backend is new in its pool, and no check has finished yet. */
 bool hf_verdict_awaits_first_result(const struct hf_verdict *verdict);
 /* Returns an initial verdict (down, "not checked yet") that supersedes `old`. */
@@ -70,10 +80,6 @@ bool hf_verdict_is_published_since(const struct hf_verdict *verdict, struct hf_s
 
 /* Returns when the verdict last changed or, if its `since` is 0, when it was published. */
 struct hf_stamp hf_verdict_start_time(const struct hf_verdict *verdict);
-
-/* Whether the backend is down because it refuses connections. Then it can't serve, whatever the
- * check expects. */
-bool hf_verdict_is_refusal(const struct hf_verdict *verdict);
 
 /* One checker's own result for a backend. */
 struct hf_vote {
@@ -89,6 +95,12 @@ struct hf_vote {
  * tunnel endpoint). It is the same on all nodes, and does not depend on the backend's name. */
 uint64_t hf_health_key(const char *pool, uint64_t identity);
 
+/* The same for a pool, or another name. */
+static inline uint64_t hf_name_key(const char *name)
+{
+	return hf_health_key(name, 0);
+}
+
 /* Fills `out` with the IDs of the nodes that check a backend, and returns their number. They have
  * the highest scores by rendezvous hashing. */
 uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t member_key,
@@ -98,6 +110,11 @@ uint32_t hf_checkers_by_score(const uint64_t *nodes, uint32_t count, uint64_t me
  * the KV store has none. */
 struct hf_verdict hf_verdict_read(const struct hf_kv_store *store, uint64_t member_key);
 struct hf_vote hf_vote_read(const struct hf_kv_store *store, uint64_t member_key, uint64_t checker);
+
+static inline bool hf_stored_verdict_is_up(const struct hf_kv_store *store, uint64_t member_key)
+{
+	return hf_verdict_read(store, member_key).incarnation % 2 == 0;
+}
 
 /* Where the cause is in an entry's body, and how many bytes follow its text. */
 #define HF_VERDICT_CAUSE_OFFSET 4
@@ -110,7 +127,7 @@ uint16_t hf_cause_encode(uint8_t *out, const struct hf_cause *cause, bool is_ten
 /* A KV entry, with storage for the key and body that it points to. */
 struct hf_health_kv_buf {
 	struct hf_kv_entry entry;
-	uint8_t key[17];
+	struct hf_member_kv_key key;
 	uint8_t body[HF_VERDICT_CAUSE_OFFSET + HF_CAUSE_MAX + HF_CAUSE_TRAILER_SIZE];
 };
 
@@ -126,8 +143,8 @@ struct hf_health_kv_buf {
  * Returns the ID of that node, or 0 if there is no such entry.
  */
 uint64_t hf_self_checker_read(const struct hf_kv_store *store, uint64_t member_key);
-/* Builds a self-checker entry. The caller sets its version, and sets the node as its author. */
-void hf_self_checker_build(struct hf_health_kv_buf *out, uint64_t member_key);
+/* Publishes that the backend is this node, unless the store says so already. */
+void hf_self_checker_publish(struct hf_shared_state *shared, uint64_t member_key, struct hf_ms now);
 
 /* Builds the vote of this node, whose ID is `self`. `cause` says why the backend is down, and may
  * be NULL if it is up. `version` is the cluster's clock in ms; the vote gets a higher one if its
@@ -149,55 +166,18 @@ bool hf_verdict_needs_new_cause(const struct hf_kv_store *store, uint64_t member
 				const uint64_t *checkers, uint32_t count,
 				const struct hf_cause *cause);
 
-/* Marks a "down" vote or verdict that was just built as tentative. */
-void hf_health_kv_mark_tentative(struct hf_health_kv_buf *out);
+/* Marks a "down" vote that was just built as tentative. */
+void hf_vote_mark_tentative(struct hf_health_kv_buf *out);
 
-/* Builds the verdict that results from these checkers' votes. Returns false if nothing needs to be
- * published, because the verdict is unchanged and does not expire soon. `is_tentative` applies only
- * to a new "down" verdict. */
-bool hf_verdict_build_from_votes(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				 uint64_t member_key, const uint64_t *checkers, uint32_t count,
-				 bool is_tentative, struct hf_stamp stamp);
+/* Sets *verdict to the one that results from these checkers' votes. Returns false if nothing needs
+ * to be published, because it is unchanged and does not expire soon. `is_tentative` applies only to
+ * a new "down" verdict. */
+bool hf_verdict_from_votes(struct hf_verdict *verdict, const struct hf_kv_store *store,
+			   uint64_t member_key, const uint64_t *checkers, uint32_t count,
+			   bool is_tentative, struct hf_stamp stamp);
 
-/* Rebuilds a "down" verdict as final (not tentative), and with this cause. Returns false if the
- * backend is up. */
-bool hf_verdict_build_confirmed(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t member_key, const struct hf_cause *cause,
-				struct hf_stamp stamp);
-
-/* Builds the initial verdict for a backend that has joined its pool: down until a check passes. */
-void hf_verdict_build_initial(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t member_key, struct hf_stamp stamp);
-
-/* Rebuilds the verdict unchanged, but with a new time of publication. Nodes that wait for a backend
- * to pass a check after a drain conclude from this that it has (pending.c). */
-void hf_verdict_build_refresh(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t member_key, struct hf_stamp stamp);
-
-/* Rebuilds an initial verdict with the cause of the backend's first failed check. Returns false if
- * the verdict no longer awaits its first result. */
-bool hf_verdict_build_first_failure(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				    uint64_t member_key, const struct hf_cause *cause,
-				    struct hf_stamp stamp);
-
-/* Builds an "up" verdict for a backend that no longer has a health check. Returns false if it was
- * not down. */
-bool hf_verdict_build_forced_up(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-				uint64_t member_key, struct hf_stamp stamp);
-
-/* Rebuilds the verdict on a removed backend so that it expires within seconds, unless a checker
- * refreshes it. Otherwise the verdicts of backends that come and go would fill the KV store.
- * Returns false if it expires within minutes anyway. */
-bool hf_verdict_build_expiring(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			       uint64_t member_key, struct hf_stamp stamp);
-
-/* Rebuilds the verdict after the clock has jumped from `from` to `to`, so that it keeps its age.
- * Returns false if there is no verdict. */
-bool hf_verdict_build_redated(struct hf_health_kv_buf *out, const struct hf_kv_store *store,
-			      uint64_t member_key, struct hf_stamp from, struct hf_stamp to);
-
-/* Whether a KV entry is a vote or a verdict. If so, sets *member_key to that of the backend that it
- * is about. */
-bool hf_health_kv_member_key(const struct hf_kv_entry *entry, uint64_t *member_key);
+/* Builds the entry of a verdict that is published at `stamp`, with a version above its own. */
+void hf_verdict_build(struct hf_health_kv_buf *out, uint64_t member_key,
+		      const struct hf_verdict *verdict, struct hf_stamp stamp);
 
 #endif

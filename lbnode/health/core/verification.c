@@ -42,16 +42,15 @@ void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 	const bool is_after_reload =
 		h->reloaded_at.ms && now.ms - h->reloaded_at.ms < DISCOVERY_LAG_MS;
 
-	if (t->member->is_removed)
+	if (t->member->is_removed || !t->pool->check.type)
 		return;
+	h->has_verifications = true;
 	if (old && !t->is_relisted && hf_health_check_digest(old) == hf_health_check_digest(t)) {
 		t->verification = old->verification;
-		/* Take over the running extra probe. A probe_id of 0 means that none is running. */
-		if (old->probe_id && old->verification.is_extra_probe) {
-			t->probe_id = old->probe_id;
-			t->probe_deadline = old->probe_deadline;
-			t->probe_timeout_ms = old->probe_timeout_ms;
-			old->probe_id = 0;
+		/* Take over the running extra probe. An ID of 0 means that none is running. */
+		if (old->probe.id && old->verification.is_extra_probe) {
+			t->probe = old->probe;
+			old->probe.id = 0;
 		}
 	} else if (is_after_reload) {
 		/* The key, a hash, serves as jitter. A probe that is already running uses the old
@@ -60,7 +59,7 @@ void hf_verification_init(struct hf_health *h, struct hf_health_target *t,
 			.state = HF_VERIFICATION_PENDING,
 			.next_probe = HF_MS(now.ms + t->key % FIRST_PROBE_SPREAD_MS),
 			.retry_until = HF_MS(now.ms + RETRY_DURATION_MS),
-			.is_stale_probe = t->probe_id,
+			.is_stale_probe = t->probe.id,
 		};
 	}
 }

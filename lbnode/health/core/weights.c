@@ -1,19 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * Computes the state and weight of each member (backend) of a pool; compute_pool_weights() has the
- * steps. The inputs are each member's **verdict** (the health result that the nodes agree on) and
- * its **override** (an operator's drain, disable or weight). A member **serves** if it has a
- * weight. Normally those that are up do, with these exceptions:
- *
- *     fail open   if all members are down, they serve anyway, unless the pool fails closed
- *     panic       if too many went down within HF_PANIC_WINDOW, they serve anyway
- *     backup      serves only while fewer than `min_backends` others do
- *     one active  in an active/standby pool, only one member serves
- *     fallback    a removed member that serves again, since no listed member is usable
- *
- * A member that is up without a weight is **spare**. A **pending** one was just added or undrained,
- * and waits for a check.
- */
+/* Derives the members' states, then the pool's policy, and from both each member's weight. */
 #include "lbnode/health/core/weights.h"
 
 #include <stdlib.h>
@@ -31,7 +17,7 @@
 
 bool hf_backend_is_unused(const struct hf_backend_status *s)
 {
-	return !s->weight && !s->is_spare && s->state != HF_USABLE_PENDING;
+	return !s->weight && !hf_backend_is_spare(s) && s->state != HF_USABLE_PENDING;
 }
 
 bool hf_backend_awaits_check(const struct hf_backend_status *s)
@@ -49,15 +35,13 @@ uint32_t hf_pool_count_serving(const struct hf_backend_status *statuses, uint32_
 	return serving;
 }
 
-/* Returns the number of entries without the unused removed members, which come last. */
 uint32_t hf_pool_count_in_use(const struct hf_backend_status *statuses, uint32_t total)
 {
-	while (total && statuses[total - 1].member.is_removed && !statuses[total - 1].is_fallback)
+	while (total && hf_backend_is_unlisted(&statuses[total - 1]))
 		total--;
 	return total;
 }
 
-/* Whether at most half of the members in service would be down if `extra_down` more failed. */
 bool hf_pool_can_lose(const struct hf_backend_status *statuses, uint32_t count, uint32_t extra_down)
 {
 	uint32_t candidates = 0, down = extra_down;
@@ -69,14 +53,12 @@ bool hf_pool_can_lose(const struct hf_backend_status *statuses, uint32_t count, 
 	return 2 * down <= candidates;
 }
 
-/* Whether a failed member has its connections reset, and at most one member is left whose
- * connections are not reset. */
 bool hf_pool_has_failed_over(const struct hf_backend_status *statuses, uint32_t count)
 {
 	uint32_t failed = 0, remaining = 0;
 
 	for (uint32_t i = 0; i < count; i++) {
-		failed += statuses[i].resets_connections && !statuses[i].is_spare;
+		failed += statuses[i].resets_connections && !hf_backend_is_spare(&statuses[i]);
 		remaining += !statuses[i].resets_connections;
 	}
 	return failed && remaining <= 1;
@@ -105,7 +87,8 @@ bool hf_backend_status_equal(const struct hf_backend_status *a, const struct hf_
 	       a->resets_connections == b->resets_connections && a->has_stopped == b->has_stopped &&
 	       a->is_preferred == b->is_preferred && a->is_local_verdict == b->is_local_verdict &&
 	       a->index == b->index && a->is_fallback_candidate == b->is_fallback_candidate &&
-	       a->udp_ports == b->udp_ports && a->reported.is_known == b->reported.is_known &&
+	       a->has_returned_from_drain == b->has_returned_from_drain &&
+	       a->reported.is_known == b->reported.is_known &&
 	       a->reported.value == b->reported.value &&
 	       is_same_verdict(&a->verdict, &b->verdict) &&
 	       is_same_override(&a->override, &b->override);
@@ -123,54 +106,71 @@ static struct hf_ms remaining_drain_time(const struct hf_backend_status *s, uint
 	return HF_MS(s->state == HF_USABLE_DRAINED && left > 0 ? left : 0);
 }
 
-/* Returns the part of `weight` that a slow start allows now, in steps of a tenth and rounded up.
- * `stamp` is the cluster's time, in tenths of a second. During a slow start, also sets the state to
- * STARTING and lowers *next_change. */
-static uint32_t apply_slow_start(struct hf_backend_status *s, uint32_t weight,
-				 uint32_t slow_start_ms, struct hf_stamp stamp,
-				 struct hf_stamp *next_change)
+/* Returns how many tenths of its weight the backend's slow start allows now, and lowers
+ * *next_change to the time of the next step. */
+static uint32_t count_slow_start_steps(const struct hf_backend_status *s, uint32_t slow_start_ms,
+				       struct hf_stamp stamp, struct hf_stamp *next_change)
 {
-	uint32_t step_length = slow_start_ms * HF_STAMPS_PER_SECOND / 1000 / SLOW_START_STEPS, age,
-		 steps;
-	/* The slow start begins when the verdict last changed to up, or when discovery added the
-	 * backend. An incarnation of 0 means that the verdict has never changed. */
+	const uint32_t step_length = slow_start_ms / HF_STAMP_MS / SLOW_START_STEPS ?: 1;
+	/* An incarnation of 0 means that the verdict has never changed. */
 	const struct hf_stamp start = HF_STAMP(
 		MAX(s->verdict.incarnation ? s->verdict.since.tenths : 0, s->joined_at.tenths));
+	const uint32_t steps = hf_stamp_age(start, stamp).tenths / step_length + 1;
 
 	/* A start time far in the future is ignored: the clock has been set back since. */
-	if (!slow_start_ms || !start.tenths ||
+	if (!slow_start_ms || !start.tenths || steps >= SLOW_START_STEPS ||
 	    start.tenths > stamp.tenths + 60 * HF_STAMPS_PER_SECOND)
-		return weight;
-	if (!step_length)
-		step_length = 1;
-	age = hf_stamp_age(start, stamp).tenths;
-	steps = age / step_length + 1;
-	if (steps >= SLOW_START_STEPS)
-		return weight;
-	if (start.tenths + steps * step_length < next_change->tenths)
-		next_change->tenths = start.tenths + steps * step_length;
-	s->state = HF_USABLE_STARTING;
-	return (weight * steps + SLOW_START_STEPS - 1) / SLOW_START_STEPS;
+		return SLOW_START_STEPS;
+	next_change->tenths = MIN(next_change->tenths, start.tenths + steps * step_length);
+	return steps;
 }
 
-/* Sets each backend's state and reason. `others_up` decides whether it can be pending. */
-static void set_states(struct hf_backend_status *statuses, uint32_t count,
-		       enum hf_others_up others_up)
+/* How many of a pool's backends are up, without those that wait for a check. */
+enum others_up {
+	OTHERS_NONE,
+	OTHERS_TOO_FEW, /* fewer than `min_backends`, and no backup */
+	OTHERS_ENOUGH,
+};
+
+static enum hf_backend_reason find_reason(const struct hf_backend_status *s, enum others_up others)
+{
+	if (s->override.action == HF_OVERRIDE_DISABLE)
+		return HF_REASON_OVERRIDE;
+	if (hf_backend_is_unlisted(s))
+		return HF_REASON_LIST;
+	if (s->override.action == HF_OVERRIDE_DRAIN)
+		return HF_REASON_OVERRIDE;
+	if (s->member.is_drained)
+		return HF_REASON_LIST;
+	if (!hf_verdict_is_up(&s->verdict))
+		return hf_verdict_awaits_first_result(&s->verdict) ? HF_REASON_ADDED
+								   : HF_REASON_CHECK;
+	return s->has_returned_from_drain && others == OTHERS_ENOUGH ? HF_REASON_RETURNED
+								     : HF_REASON_NONE;
+}
+
+static enum hf_usable_state find_state(const struct hf_backend_status *s, enum others_up others)
+{
+	if (s->override.action == HF_OVERRIDE_DISABLE)
+		return HF_USABLE_DISABLED;
+	if (s->reason == HF_REASON_OVERRIDE || s->reason == HF_REASON_LIST)
+		return hf_backend_is_unlisted(s) ? HF_USABLE_REMOVED : HF_USABLE_DRAINED;
+	/* If no other backend is up, a new one counts as down, and `fail_open` decides. */
+	if (hf_backend_awaits_check(s) && others != OTHERS_NONE)
+		return HF_USABLE_PENDING;
+	return s->reason ? HF_USABLE_DOWN : HF_USABLE_UP;
+}
+
+static void set_states(struct hf_backend_status *statuses, uint32_t count, enum others_up others)
 {
 	for (struct hf_backend_status *s = statuses; s < statuses + count; s++) {
-		const struct hf_backend_state_inputs inputs = {
-			&s->member, &s->override,  &s->verdict, s->has_returned_from_drain,
-			others_up,  s->is_fallback
-		};
-		const struct hf_state_and_reason derived = hf_backend_derive_state(&inputs);
-
-		s->state = derived.state;
-		s->reason = derived.reason;
+		s->reason = find_reason(s, others);
+		s->state = find_state(s, others);
 	}
 }
 
-static enum hf_others_up count_up(const struct hf_backend_status *statuses,
-				  const struct hf_pool_members *pool)
+static enum others_up count_up(const struct hf_backend_status *statuses,
+			       const struct hf_pool_members *pool)
 {
 	uint32_t up = 0;
 
@@ -178,9 +178,9 @@ static enum hf_others_up count_up(const struct hf_backend_status *statuses,
 		if (s->state != HF_USABLE_UP)
 			continue;
 		if (s->member.is_backup || ++up >= pool->config->min_backends)
-			return HF_OTHERS_ENOUGH;
+			return OTHERS_ENOUGH;
 	}
-	return up ? HF_OTHERS_TOO_FEW : HF_OTHERS_NONE;
+	return up ? OTHERS_TOO_FEW : OTHERS_NONE;
 }
 
 /* Totals over the backends that are up, for the weights that they report in responses to health
@@ -224,22 +224,6 @@ static uint32_t compute_full_weight(const struct hf_backend_status *s,
 		return s->member.weight;
 	scaled = (s->member.weight * sums->reported + sums->configured / 2) / sums->configured;
 	return scaled > HF_MAGLEV_WEIGHT_MAX ? HF_MAGLEV_WEIGHT_MAX : scaled ? scaled : 1;
-}
-
-/* Sets each backend's full weight, and the current weight of those that are up. */
-static void set_weights_of_up(struct hf_backend_status *statuses,
-			      const struct hf_pool_members *pool, struct hf_stamp stamp,
-			      struct hf_stamp *next_change)
-{
-	const struct reported_sums sums = sum_reported(statuses, pool->count);
-
-	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
-		s->full_weight = compute_full_weight(s, &sums);
-		s->weight = s->state == HF_USABLE_UP ? apply_slow_start(s, s->full_weight,
-									pool->config->slow_start_ms,
-									stamp, next_change)
-						     : 0;
-	}
 }
 
 static int compare_stamps(const void *a, const void *b)
@@ -288,150 +272,166 @@ static bool is_in_panic(const struct hf_backend_status *statuses,
 	return panics;
 }
 
-static bool needs_backups(const struct hf_backend_status *statuses,
-			  const struct hf_pool_members *pool)
-{
-	const uint32_t others = hf_pool_count_serving(statuses, pool->count, false);
-
-	return !others || others < pool->config->min_backends;
-}
-
-static enum hf_pool_state evaluate_pool_state(const struct hf_backend_status *statuses,
-					      const struct hf_pool_members *pool)
-{
-	uint32_t candidates = 0, down = 0;
-
-	/* A backup that can take over is better than using backends that are down. */
-	if (pool->config->fails_closed ||
-	    (needs_backups(statuses, pool) && hf_pool_count_serving(statuses, pool->count, true)))
-		return HF_POOL_NORMAL;
-	for (uint32_t i = 0; i < pool->count; i++) {
-		candidates += !hf_backend_is_out_of_service(&statuses[i]);
-		down += statuses[i].state == HF_USABLE_DOWN;
-	}
-	if (candidates && down == candidates)
-		return HF_POOL_FAIL_OPEN;
-	return is_in_panic(statuses, pool) ? HF_POOL_PANIC : HF_POOL_NORMAL;
-}
-
-/* The evidence that a backend is down, from weakest to strongest. */
-enum down_evidence {
+/* The evidence that a backend can't serve, from weakest to strongest. */
+enum evidence {
 	EVIDENCE_LOCAL_ONLY,	/* only this node, which may be cut off, finds it down */
 	EVIDENCE_CHECK_NOT_RUN, /* the check can't be run */
 	/* The backend is a Kubernetes worker whose kube-proxy is unhealthy; its forwarding rules
 	 * may still work. */
 	EVIDENCE_PROXY_UNHEALTHY,
-	EVIDENCE_FAILED,
-	EVIDENCE_REFUSED, /* the backend refuses connections */
-	EVIDENCE_NOT_DOWN,
+	EVIDENCE_WRONG_ANSWER,
+	EVIDENCE_OTHER_PORT_CLOSED, /* the check's port, which no service has */
+	EVIDENCE_NO_ANSWER,
+	EVIDENCE_CLOSED,
+	EVIDENCE_HOST_DEAD,
 };
 
-static enum down_evidence evidence_against(const struct hf_backend_status *s)
+static enum evidence evidence_of_verdict(const struct hf_backend_status *s,
+					 const struct hf_config_pool *pool)
 {
-	if (hf_verdict_is_up(&s->verdict))
-		return EVIDENCE_NOT_DOWN;
+	const enum hf_cause_code code = s->verdict.cause.code;
+
 	if (s->is_local_verdict)
 		return EVIDENCE_LOCAL_ONLY;
-	if (s->verdict.cause.code == HF_CAUSE_UNABLE)
-		return EVIDENCE_CHECK_NOT_RUN;
-	if (hf_failure_classify(&s->verdict.cause) == HF_FAILURE_NO_PROXY)
+	switch (hf_failure_classify(&s->verdict.cause)) {
+	case HF_FAILURE_NO_PROXY:
 		return EVIDENCE_PROXY_UNHEALTHY;
-	return hf_verdict_is_refusal(&s->verdict) ? EVIDENCE_REFUSED : EVIDENCE_FAILED;
+	case HF_FAILURE_REFUSAL:
+		return pool->check.tests_no_service ? EVIDENCE_OTHER_PORT_CLOSED : EVIDENCE_CLOSED;
+	case HF_FAILURE_SILENCE:
+		return code == HF_CAUSE_STALLED ? EVIDENCE_WRONG_ANSWER : EVIDENCE_NO_ANSWER;
+	default:
+		return code == HF_CAUSE_UNABLE ? EVIDENCE_CHECK_NOT_RUN : EVIDENCE_WRONG_ANSWER;
+	}
 }
 
-/* Gives weights to backends that are down, because the pool fails open or panics. Failing open uses
- * those with the weakest evidence against them; a panic uses all that do not refuse connections. */
-static void use_down_backends(struct hf_backend_status *statuses, uint32_t count,
-			      enum hf_pool_state state)
+static enum evidence evidence_against(const struct hf_backend_status *s,
+				      const struct hf_config_pool *pool)
 {
-	enum down_evidence threshold = EVIDENCE_NOT_DOWN;
-
-	for (uint32_t i = 0; i < count; i++)
-		if (statuses[i].state == HF_USABLE_DOWN &&
-		    evidence_against(&statuses[i]) < threshold)
-			threshold = evidence_against(&statuses[i]);
-	if (state == HF_POOL_PANIC)
-		threshold = EVIDENCE_FAILED;
-	for (uint32_t i = 0; i < count; i++)
-		if (statuses[i].state == HF_USABLE_DOWN &&
-		    evidence_against(&statuses[i]) <= threshold)
-			statuses[i].weight = statuses[i].full_weight;
+	if (s->is_local_verdict || s->server.state < HF_SERVER_CLOSED)
+		return evidence_of_verdict(s, pool);
+	return s->server.state == HF_SERVER_CLOSED ? EVIDENCE_CLOSED : EVIDENCE_HOST_DEAD;
 }
 
-/* A tentative "down" verdict is not yet certain enough to end connections. */
-static bool is_tentatively_down(const struct hf_backend_status *s)
+/* Which members of a pool serve. */
+struct policy {
+	const struct hf_config_pool *pool;
+	enum hf_pool_state state;
+	enum evidence min_evidence; /* against a member that is down */
+	/* Members whose "down" verdict is tentative may serve. Otherwise a pool without another
+	 * would reject packets, and so reset the very connections that this verdict preserves. */
+	bool uses_tentative;
+	const struct hf_backend_status *active; /* with `active: one`; else NULL */
+	bool are_backups_spare;
+};
+
+/* Whether the member may serve, unless it is a standby or a spare backup. */
+static bool is_candidate(const struct hf_backend_status *s, const struct policy *p)
 {
-	return s->state == HF_USABLE_DOWN && s->verdict.is_tentative;
+	const enum evidence evidence = evidence_against(s, p->pool);
+
+	/* Without preemption, the preferred backend stays active while it waits for a check, as
+	 * after a change of its address. */
+	if (p->uses_tentative && s->is_preferred && !p->pool->preempts &&
+	    hf_backend_awaits_check(s))
+		return true;
+	if (s->state != HF_USABLE_DOWN)
+		return hf_backend_is_up(s) && s->full_weight;
+	if (p->uses_tentative && s->verdict.is_tentative)
+		return true;
+	if (p->state == HF_POOL_PANIC)
+		return evidence <= EVIDENCE_WRONG_ANSWER || evidence == EVIDENCE_NO_ANSWER;
+	return p->state == HF_POOL_FAIL_OPEN && evidence == p->min_evidence;
 }
 
-/* If no backend has a weight, uses those whose "down" verdict is only tentative. Otherwise the pool
- * would reject packets, and so reset the very connections that a tentative verdict must
- * preserve. */
-static void use_tentative_if_none_serves(struct hf_backend_status *statuses, uint32_t count)
+static bool serves(const struct hf_backend_status *s, const struct policy *p)
 {
-	for (uint32_t i = 0; i < count; i++)
-		if (statuses[i].weight)
-			return;
-	for (struct hf_backend_status *s = statuses; s < statuses + count; s++)
-		if (is_tentatively_down(s))
-			s->weight = s->full_weight;
+	return (p->active ? s == p->active : is_candidate(s, p)) &&
+	       !(s->member.is_backup && p->are_backups_spare);
 }
 
-/* Whether the backend is a candidate for the active one of an active/standby pool. A tentative
- * "down" verdict does not disqualify it. In a pool without preemption, the preferred backend also
- * stays a candidate while it waits for a check, as after a change of its address. */
-static bool may_be_active(const struct hf_backend_status *s, const struct hf_config_pool *pool)
+static uint32_t count_serving(const struct hf_backend_status *statuses, uint32_t count,
+			      const struct policy *p, bool are_backups)
 {
-	return s->weight || is_tentatively_down(s) ||
-	       (s->is_preferred && !pool->preempts && hf_backend_awaits_check(s));
-}
-
-/* Leaves a weight only to the preferred candidate, or else to the first. */
-static void select_one_active(struct hf_backend_status *statuses,
-			      const struct hf_pool_members *pool)
-{
-	const struct hf_backend_status *active = NULL;
-	const uint32_t count = pool->count;
+	uint32_t serving = 0;
 
 	for (const struct hf_backend_status *s = statuses; s < statuses + count; s++)
-		if (may_be_active(s, pool->config) && (!active || s->is_preferred))
-			active = s;
-	for (struct hf_backend_status *s = statuses; s < statuses + count; s++)
-		if (!active || s != active)
-			s->weight = 0;
-		else if (!s->weight)
-			s->weight = s->full_weight;
+		serving += s->member.is_backup == are_backups && serves(s, p);
+	return serving;
 }
 
-/* Whether the backend has passed a check before, and the cluster now finds that its check runs and
- * fails. */
-static bool has_really_failed(const struct hf_backend_status *s)
+static bool needs_backups(const struct hf_backend_status *statuses, uint32_t count,
+			  const struct policy *p)
 {
-	const enum down_evidence evidence = evidence_against(s);
-
-	return (evidence == EVIDENCE_FAILED || evidence == EVIDENCE_REFUSED) &&
-	       !hf_verdict_awaits_first_pass(&s->verdict);
+	return count_serving(statuses, count, p, false) < MAX(p->pool->min_backends, 1);
 }
 
-/* Whether a removed backend that fails its check may still be finishing its connections. One that
+/* Decides whether members that are down serve. A backup that can take over is better. */
+static void choose_pool_state(struct policy *p, const struct hf_backend_status *statuses,
+			      const struct hf_pool_members *pool)
+{
+	uint32_t in_service = 0, down = 0;
+
+	if (p->pool->fails_closed || (needs_backups(statuses, pool->count, p) &&
+				      count_serving(statuses, pool->count, p, true)))
+		return;
+	for (const struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
+		in_service += !hf_backend_is_out_of_service(s);
+		if (s->state == HF_USABLE_DOWN &&
+		    (!down++ || evidence_against(s, p->pool) < p->min_evidence))
+			p->min_evidence = evidence_against(s, p->pool);
+	}
+	if (down && down == in_service)
+		p->state = HF_POOL_FAIL_OPEN;
+	else if (is_in_panic(statuses, pool))
+		p->state = HF_POOL_PANIC;
+}
+
+static struct policy choose_policy(const struct hf_backend_status *statuses,
+				   const struct hf_pool_members *pool)
+{
+	struct policy p = { pool->config, .state = HF_POOL_NORMAL };
+
+	choose_pool_state(&p, statuses, pool);
+	p.uses_tentative =
+		p.pool->has_one_active || (!count_serving(statuses, pool->count, &p, false) &&
+					   !count_serving(statuses, pool->count, &p, true));
+	for (const struct hf_backend_status *s = statuses; s < statuses + pool->count; s++)
+		if (p.pool->has_one_active && is_candidate(s, &p) && (!p.active || s->is_preferred))
+			p.active = s;
+	p.are_backups_spare = !needs_backups(statuses, pool->count, &p);
+	return p;
+}
+
+/* Whether the cluster finds that the backend's check runs and fails. */
+static bool has_really_failed(const struct hf_backend_status *s, const struct hf_config_pool *pool)
+{
+	return !hf_verdict_is_up(&s->verdict) &&
+	       evidence_of_verdict(s, pool) >= EVIDENCE_WRONG_ANSWER;
+}
+
+/* Whether a backend that fails its check may still be finishing its connections. One that
  * shuts down gracefully may close its port or fail its check first. As long as its machine answers,
  * no reset is needed: once the process has exited, its own kernel resets the connections. */
 static bool may_be_finishing(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
+	if (s->verdict.cause.code == HF_CAUSE_PORTS_CLOSED && !pool->has_one_active)
+		return true;
 	return s->member.is_removed && pool->role != HF_CONFIG_ROLE_PRIMARY &&
 	       hf_failure_classify(&s->verdict.cause) != HF_FAILURE_SILENCE;
 }
 
 /* Whether the backend's connections must be reset. A reset can't be undone, so it needs a check
- * that has really failed; then it applies even to a drained backend. */
+ * that has passed before, and really fails; then it applies even to a drained backend. */
 static bool must_reset(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
 	if (pool->on_down != HF_CONFIG_ON_DOWN_RESET || s->weight)
 		return false;
 	/* In an active/standby pool, only the active backend may have connections. */
-	if (s->is_spare || s->is_replaced_primary)
+	if (hf_backend_is_spare(s) || s->is_replaced_primary)
 		return pool->has_one_active;
-	return has_really_failed(s) && !s->verdict.is_tentative && !may_be_finishing(s, pool);
+	return has_really_failed(s, pool) && !hf_verdict_awaits_first_pass(&s->verdict) &&
+	       !s->verdict.is_tentative && !may_be_finishing(s, pool);
 }
 
 /* Whether a removed backend that fails its check has stopped serving UDP. It may have closed only
@@ -442,19 +442,22 @@ static bool has_removed_server_stopped(const struct hf_backend_status *s)
 	const enum hf_failure failure = hf_failure_classify(&s->verdict.cause);
 
 	if (failure == HF_FAILURE_REFUSAL || failure == HF_FAILURE_COMMAND)
-		return s->udp_ports == HF_UDP_PORTS_CLOSED;
-	return failure == HF_FAILURE_SILENCE &&
-	       (s->udp_ports >= HF_UDP_PORTS_UNKNOWN || s->verdict.cause.code == HF_CAUSE_STALLED);
+		return s->server.udp_ports == HF_PORT_CLOSED;
+	return failure == HF_FAILURE_SILENCE && (s->server.udp_ports >= HF_PORT_UNKNOWN ||
+						 s->verdict.cause.code == HF_CAUSE_STALLED);
 }
 
 /* Whether the failed check of a drained or removed backend shows that it has shut down. One that
  * still answers with an HTTP status may be finishing its flows. */
 static bool has_server_stopped(const struct hf_backend_status *s, const struct hf_config_pool *pool)
 {
+	if (s->state == HF_USABLE_REMOVED && has_removed_server_stopped(s))
+		return true;
+	if (hf_verdict_awaits_first_pass(&s->verdict))
+		return false;
 	if (s->state == HF_USABLE_DRAINED)
 		return s->verdict.cause.code != HF_CAUSE_STATUS;
-	return s->state == HF_USABLE_REMOVED &&
-	       (pool->role == HF_CONFIG_ROLE_PRIMARY || has_removed_server_stopped(s));
+	return s->state == HF_USABLE_REMOVED && pool->role == HF_CONFIG_ROLE_PRIMARY;
 }
 
 /* Sets has_stopped, which moves the UDP flows of a drained or removed backend elsewhere. Nothing is
@@ -467,7 +470,8 @@ static void mark_stopped(struct hf_backend_status *statuses, uint32_t count,
 	for (const struct hf_backend_status *s = statuses; s < statuses + count; s++)
 		is_any_up |= s->weight && hf_backend_is_up(s);
 	for (struct hf_backend_status *s = statuses; s < statuses + count; s++)
-		s->has_stopped = is_any_up && has_really_failed(s) && has_server_stopped(s, pool);
+		s->has_stopped =
+			is_any_up && has_really_failed(s, pool) && has_server_stopped(s, pool);
 }
 
 /* Sets has_other_role for backends that are down only because they lack the pool's `role` (primary
@@ -495,34 +499,31 @@ static enum hf_pool_state compute_pool_weights(struct hf_backend_status *statuse
 					       uint32_t drain_ms, struct hf_stamp stamp,
 					       struct hf_stamp *next_change)
 {
-	enum hf_others_up others_up;
-	enum hf_pool_state state;
-	bool are_backups_spare;
+	struct reported_sums sums;
+	struct policy policy;
 
 	/* First assume that enough backends are up. If not, fewer may wait as pending. */
-	set_states(statuses, pool->count, HF_OTHERS_ENOUGH);
-	others_up = count_up(statuses, pool);
-	if (others_up != HF_OTHERS_ENOUGH)
-		set_states(statuses, pool->count, others_up);
+	set_states(statuses, pool->count, OTHERS_ENOUGH);
+	set_states(statuses, pool->count, count_up(statuses, pool));
+	sums = sum_reported(statuses, pool->count);
 	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++)
-		s->drain_left = remaining_drain_time(s, drain_ms, stamp);
-	set_weights_of_up(statuses, pool, stamp, next_change);
-	state = evaluate_pool_state(statuses, pool);
-	if (state != HF_POOL_NORMAL)
-		use_down_backends(statuses, pool->count, state);
-	if (pool->config->has_one_active)
-		select_one_active(statuses, pool);
-	else
-		use_tentative_if_none_serves(statuses, pool->count);
-	are_backups_spare = !needs_backups(statuses, pool);
+		s->full_weight = compute_full_weight(s, &sums);
+	policy = choose_policy(statuses, pool);
 	for (struct hf_backend_status *s = statuses; s < statuses + pool->count; s++) {
-		if (s->member.is_backup && are_backups_spare)
-			s->weight = 0;
-		s->is_spare = !s->weight && hf_backend_is_up(s);
-		s->resets_connections = must_reset(s, pool->config);
+		const uint32_t steps =
+			s->state == HF_USABLE_UP
+				? count_slow_start_steps(s, pool->config->slow_start_ms, stamp,
+							 next_change)
+				: SLOW_START_STEPS;
+
+		if (steps < SLOW_START_STEPS)
+			s->state = HF_USABLE_STARTING;
+		s->weight =
+			serves(s, &policy) ? howmany(s->full_weight * steps, SLOW_START_STEPS) : 0;
+		s->drain_left = remaining_drain_time(s, drain_ms, stamp);
 	}
 	mark_other_roles(statuses, pool);
-	return state;
+	return policy.state;
 }
 
 enum hf_pool_state hf_pool_compute_weights(struct hf_backend_status *statuses,
@@ -539,12 +540,14 @@ enum hf_pool_state hf_pool_compute_weights(struct hf_backend_status *statuses,
 	}
 	/* Fallbacks are moved in among the discovered members, and then count like listed ones. */
 	if (pool->removed_count) {
-		set_states(statuses, total, HF_OTHERS_ENOUGH);
+		set_states(statuses, total, OTHERS_ENOUGH);
 		in_use.count += hf_fallback_select(statuses, pool);
 	}
 	state = compute_pool_weights(statuses, &in_use, drain_ms, stamp, next_change);
-	for (uint32_t i = in_use.count; i < total; i++)
-		statuses[i].resets_connections = must_reset(&statuses[i], pool->config);
+	for (struct hf_backend_status *s = statuses; s < statuses + total; s++) {
+		s->resets_connections = must_reset(s, pool->config);
+		s->fails_only_locally &= hf_backend_is_up(s);
+	}
 	mark_stopped(statuses, total, pool->config);
 	return state;
 }

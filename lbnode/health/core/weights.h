@@ -29,8 +29,8 @@
  * clock, and `drain_ms` is the duration of a drain.
  *
  * These fields are inputs, which the caller must have set: verdict, is_local_verdict, override,
- * reported, is_preferred, has_returned_from_drain, joined_at, is_fallback_candidate, was_fallback,
- * is_replaced_primary and udp_ports.
+ * fails_only_locally, reported, is_preferred, has_returned_from_drain, joined_at,
+ * is_fallback_candidate, was_fallback, is_replaced_primary and server.
  *
  * The entries may be reordered. Removed members that are not in use come last.
  *

@@ -21,26 +21,26 @@ struct command_probe {
 	bool is_ended; /* the probe has completed or was cancelled, so no result is reported */
 };
 
-static void read_command_output(const struct hf_probe *probe, char text[HF_EXCERPT_TEXT])
+static struct hf_probe_progress read_command_output(const struct hf_probe *probe)
 {
 	/* Copy the output first, since the supervisor process may still be writing to it. */
 	const struct hf_excerpt copy =
 		((const struct command_probe *)probe)->supervisor.result->output;
+	struct hf_probe_progress progress = { .is_accepted = false };
 
-	hf_excerpt_format(&copy, text);
+	hf_excerpt_format(&copy, progress.output);
+	return progress;
 }
 
 static struct hf_cause describe_result(const struct command_probe *c)
 {
 	const struct hf_command_result *r = c->supervisor.result;
-	char output[HF_EXCERPT_TEXT];
-	const char *separator;
+	const struct hf_probe_progress progress = read_command_output(&c->probe);
+	const char *output = progress.output, *separator = output[0] ? ": " : "";
 
 	if (r->error)
 		return hf_cause_make(HF_CAUSE_UNABLE,
 				     HF_FORMAT(" %s: %s", c->program, strerror(r->error)));
-	read_command_output(&c->probe, output);
-	separator = output[0] ? ": " : "";
 	if (WIFSIGNALED(r->status))
 		return hf_cause_make(HF_CAUSE_OTHER,
 				     HF_FORMAT("the command was ended by signal %d%s%s",
@@ -96,11 +96,10 @@ static bool spawn_check_command(struct command_probe *c, const struct hf_probe_t
 }
 
 static struct hf_probe *start_command(struct hf_prober *prober,
-				      const struct hf_probe_target *target, int socket)
+				      const struct hf_probe_target *target)
 {
 	struct command_probe *c = calloc(1, sizeof(*c));
 
-	(void)socket;
 	if (!c || !spawn_check_command(c, target)) {
 		free(c);
 		return NULL;
@@ -120,6 +119,4 @@ static void end_command(struct hf_probe *probe)
 	hf_supervisor_cancel(&c->supervisor);
 }
 
-const struct hf_probe_ops hf_probe_command = { .start = start_command,
-					       .end = end_command,
-					       .read_output = read_command_output };
+const struct hf_probe_ops hf_probe_command = { start_command, end_command, read_command_output };

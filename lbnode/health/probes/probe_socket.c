@@ -1,188 +1,169 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Health checks that need only a socket.
+ * The first stage of a probe (probe.h): waits until the TCP connection is open, or a datagram has
+ * come back. It reads nothing, and leaves the rest to the check's exchange.
  *
- * TCP: the probe passes if the connection opens. The connection is then reset, not closed. So
- * neither side keeps it in TIME_WAIT, and the application does not wait for a request. TCP checks
- * that exchange bytes are in probe_stream.c.
- *
- * UDP: the probe passes if the answer contains the expected text.
- *
- * DNS over UDP: the probe passes if the backend answers the query without an error, and with a
- * record if the check requires one.
+ * A check without an exchange passes at this point. Its connection is reset, not closed. So neither
+ * side keeps it in TIME_WAIT, and the application does not wait for a request.
  */
-#include <arpa/nameser.h>
 #include <errno.h>
+#include <poll.h>
 #include <resolv.h>
-#include <stdlib.h>
-#include <string.h>
-#include <sys/socket.h>
 #include <unistd.h>
 
-#include "lbnode/health/core/failure.h"
 #include "lbnode/health/probes/probe_ops.h"
+#include "lbnode/health/probes/prober_process.h"
 #include "lib/config/check_type.h"
-#include "lib/daemon/handle.h"
 #include "lib/net/sockaddr.h"
 
-#define DATAGRAM_MAX 4096
+#ifndef IP_LOCAL_PORT_RANGE
+#define IP_LOCAL_PORT_RANGE 51 /* Linux 6.3 */
+#endif
+
+/* Parts of Linux's default range of ephemeral ports. */
+#define FIRST_PORT	32768
+#define PORT_SLICES	512
+#define PORTS_PER_SLICE 54
 
 struct socket_probe {
 	struct hf_probe probe;
-	uv_poll_t poll;
-	uv_timer_t error_timer; /* used instead of `poll`, to report `error` from the event loop */
+	struct hf_prober *prober;
+	struct hf_remote_exchange *exchange; /* NULL: the check has none */
+	uv_handle_t *waiter; /* an idle or poll handle; NULL: the first stage is over */
 	int fd;
-	int error;   /* errno if connect(2) or send(2) failed at once, or 0 */
-	uint16_t id; /* ID of the DNS query */
+	int error; /* errno if connect(2) or send(2) failed at once, or 0 */
+	bool is_tcp;
 };
 
-/* Whether a UDP answer contains the expected text. *cause is set in any case, and is used only on
- * failure. */
-static bool contains_expected(const struct socket_probe *s, const uint8_t *answer, size_t length,
-			      struct hf_cause *cause)
+static void free_handle(uv_handle_t *handle)
 {
-	const struct hf_config_check *check = s->probe.target->check;
-
-	*cause = hf_cause_make(HF_CAUSE_REPLY, "");
-	return !check->expect || memmem(answer, length, check->expect, check->expect_length);
+	free(handle);
 }
 
-/* Whether the answer has a record of this type. A truncated answer (TC bit) also counts: it shows
- * that the server has records, even if it includes none. */
-static bool has_record(ns_msg *message, uint32_t type)
+static void stop_waiting(struct socket_probe *s)
 {
-	ns_rr rr;
-
-	for (int i = 0; ns_parserr(message, ns_s_an, i, &rr) == 0; i++)
-		if (ns_rr_type(rr) == type)
-			return true;
-	return ns_msg_getflag(*message, ns_f_tc);
+	uv_close(s->waiter, free_handle);
+	s->waiter = NULL;
 }
 
-/* Whether the DNS answer passes the check. If not, *cause says why. */
-static bool is_valid_dns_answer(const struct socket_probe *s, const uint8_t *answer, size_t length,
-				struct hf_cause *cause)
+/* Returns the socket's events of poll(2) that end the first stage. */
+static int poll_socket(const struct socket_probe *s)
 {
-	static const char *const names[] = { "no error",	 "it says format error",
-					     "it says SERVFAIL", "it says NXDOMAIN",
-					     "it says NOTIMP",	 "it says REFUSED" };
-	const uint32_t record = s->probe.target->check->record;
-	ns_msg message;
-	int code;
+	struct pollfd ready = { .fd = s->fd, .events = s->is_tcp ? POLLOUT : POLLIN };
 
-	*cause = hf_cause_make(HF_CAUSE_OTHER, "the reply is not an answer to the question");
-	if (ns_initparse(answer, (int)length, &message) < 0 || ns_msg_id(message) != s->id ||
-	    !ns_msg_getflag(message, ns_f_qr))
-		return false;
-	code = ns_msg_getflag(message, ns_f_rcode);
-	*cause = hf_cause_make(HF_CAUSE_OTHER,
-			       code >= 1 && code <= 5 ? names[code] : "it says error");
-	if (code != ns_r_noerror)
-		return false;
-	*cause = hf_cause_make(HF_CAUSE_OTHER, "the answer has no record of the expected type");
-	return !record || has_record(&message, record);
+	poll(&ready, 1, 0);
+	return ready.revents;
 }
 
-static void on_reply(uv_poll_t *poll, int status, int events)
+static void start_exchange(struct socket_probe *s)
 {
-	struct socket_probe *s = poll->data;
-	const bool is_dns = hf_check_traits_of(s->probe.target->check).method == HF_METHOD_DNS;
-	bool passed = false;
-	uint8_t answer[DATAGRAM_MAX];
-	ssize_t length = recv(s->fd, answer, sizeof(answer), 0);
-	const int error = length < 0 ? errno : 0;
+	const bool is_started = hf_remote_exchange_start(s->prober, s->exchange, s->fd);
+
+	s->exchange->progress.is_accepted = s->is_tcp;
+	stop_waiting(s);
+	close(s->fd);
+	if (!is_started)
+		hf_probe_complete(&s->probe, false, NULL);
+}
+
+static void finish_first_stage(struct socket_probe *s, bool has_error)
+{
 	struct hf_cause cause;
 
-	(void)status;
-	(void)events;
-	if (error == EAGAIN || error == EINTR)
+	if (!s->error && has_error)
+		getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &s->error,
+			   &(socklen_t){ sizeof(s->error) });
+	/* A server that has reset the open connection may have answered first. */
+	if (s->exchange && (!s->error || s->error == ECONNRESET || s->error == EPIPE)) {
+		start_exchange(s);
 		return;
-	if (error)
-		cause = hf_cause_of_errno(error);
-	else
-		passed = is_dns ? is_valid_dns_answer(s, answer, length, &cause)
-				: contains_expected(s, answer, length, &cause);
-	hf_probe_complete(&s->probe, passed, &cause);
+	}
+	if (s->error)
+		cause = hf_cause_of_errno(s->error);
+	hf_probe_complete(&s->probe, !s->error, s->error ? &cause : NULL);
 }
 
-/* Completes the probe with a socket's error; 0 means that the probe has passed. */
-static void complete_with_error(struct socket_probe *s, int error)
+static void on_socket_ready(uv_poll_t *poll, int status, int events)
 {
-	const struct hf_cause cause = hf_cause_of_errno(error);
-
-	hf_probe_complete(&s->probe, !error, error ? &cause : NULL);
-}
-
-static void on_tcp_connected(uv_poll_t *poll, int status, int events)
-{
-	struct socket_probe *s = poll->data;
-	int error = 0;
-
-	(void)status;
 	(void)events;
-	getsockopt(s->fd, SOL_SOCKET, SO_ERROR, &error, &(socklen_t){ sizeof(error) });
-	complete_with_error(s, error);
+	finish_first_stage(poll->data, status < 0);
 }
 
-static void on_error_timer(uv_timer_t *timer)
+/* Runs when all probes of a batch have started. Nearby backends have answered by then, which saves
+ * the five system calls of a poll handle. */
+static void on_batch_started(uv_idle_t *idle)
 {
-	struct socket_probe *s = timer->data;
+	struct socket_probe *s = idle->data;
+	const int events = poll_socket(s);
+	uv_poll_t *poll;
 
-	complete_with_error(s, s->error);
+	if (s->error || events) {
+		finish_first_stage(s, events & POLLERR);
+		return;
+	}
+	poll = malloc(sizeof(*poll));
+	if (!poll || uv_poll_init(idle->loop, poll, s->fd) < 0) {
+		free(poll);
+		hf_probe_complete(&s->probe, false, NULL);
+		return;
+	}
+	stop_waiting(s);
+	s->waiter = (uv_handle_t *)poll;
+	poll->data = s;
+	uv_poll_start(poll, s->is_tcp ? UV_WRITABLE : UV_READABLE, on_socket_ready);
 }
 
-static int send_dns_query(struct socket_probe *s, const char *name, int type)
+/* Replies through tunnels all come from the VIP, so two probes with the same port would get each
+ * other's. The kernel sees different destinations, and does not avoid that. So probes that start
+ * together, whose marks are consecutive, take their ports from different slices. */
+static void separate_ports(int fd, uint32_t mark)
+{
+	const uint32_t slice = (mark + hf_hash_mix64(hf_now().ms / 1000)) % PORT_SLICES;
+	const uint32_t first = FIRST_PORT + slice * PORTS_PER_SLICE;
+	const uint32_t range = (first + PORTS_PER_SLICE - 1) << 16 | first;
+
+	setsockopt(fd, IPPROTO_IP, IP_LOCAL_PORT_RANGE, &range, sizeof(range));
+}
+
+/* Sends the request of a UDP check. Returns 0 or an errno. */
+static int send_datagram(int fd, const struct hf_config_check *check, uint16_t *query_id)
 {
 	struct __res_state resolver = { .options = RES_RECURSE };
 	uint8_t query[NS_PACKETSZ];
-	int length = res_nmkquery(&resolver, ns_o_query, name, ns_c_in, type, NULL, 0, NULL, query,
-				  sizeof(query));
+	int length;
 
+	if (!check->query)
+		return send(fd, check->send, check->send_length, 0) < 0 ? errno : 0;
+	length = res_nmkquery(&resolver, ns_o_query, check->query, ns_c_in,
+			      check->record ? (int)check->record : ns_t_a, NULL, 0, NULL, query,
+			      sizeof(query));
 	if (length < NS_HFIXEDSZ)
-		return -EINVAL;
-	s->id = ns_get16(query);
-	return send(s->fd, query, length, 0) < 0 ? -errno : 0;
+		return EINVAL;
+	*query_id = ns_get16(query);
+	return send(fd, query, length, 0) < 0 ? errno : 0;
 }
 
-static int send_probe(struct socket_probe *s, const struct hf_config_check *check)
+/* Opens and connects the socket and, with UDP, sends the request. Returns false if that fails
+ * through this node's own fault. Any other error is for the event loop to report. */
+static bool open_socket(struct socket_probe *s, const struct hf_probe_target *target,
+			uint16_t *query_id)
 {
-	if (hf_check_traits_of(check).method == HF_METHOD_DNS)
-		return send_dns_query(s, check->query, check->record ? (int)check->record : ns_t_a);
-	return send(s->fd, check->send, check->send_length, 0) < 0 ? -errno : 0;
-}
-
-/* Connects the socket and, with UDP, sends the request. Returns NULL if the failure is this node's
- * own fault. Any other immediate error fails the probe, but from a timer, since the result must not
- * be delivered from within this call. */
-static struct hf_probe *start_socket_probe(struct hf_prober *prober,
-					   const struct hf_probe_target *target, int socket)
-{
-	struct socket_probe *s = calloc(1, sizeof(*s));
-	const bool is_tcp = hf_check_traits_of(target->check).protocol != IPPROTO_UDP;
 	struct sockaddr_storage address;
 	const socklen_t length = hf_sockaddr_set(&address, &target->address, target->port);
-	int err = s && connect(socket, (struct sockaddr *)&address, length) < 0 ? -errno : 0;
 
-	if (!s || (err && hf_probe_is_local_error(-err))) {
-		close(socket);
-		free(s);
-		return NULL;
-	}
-	s->poll.data = s->error_timer.data = s;
-	s->fd = socket;
-	if (is_tcp)
-		s->error = err == -EINPROGRESS ? 0 : -err;
-	else
-		s->error = err ? -err : -send_probe(s, target->check);
-	if (!s->error) {
-		uv_poll_init(prober->loop, &s->poll, s->fd);
-		uv_poll_start(&s->poll, is_tcp ? UV_WRITABLE : UV_READABLE,
-			      is_tcp ? on_tcp_connected : on_reply);
-		return &s->probe;
-	}
-	uv_timer_init(prober->loop, &s->error_timer);
-	uv_timer_start(&s->error_timer, on_error_timer, 0, 0);
-	return &s->probe;
+	s->fd = socket(address.ss_family,
+		       (s->is_tcp ? SOCK_STREAM : SOCK_DGRAM) | SOCK_NONBLOCK | SOCK_CLOEXEC, 0);
+	if (s->fd < 0 || hf_probe_mark_socket(s->fd, target->mark) < 0)
+		return false;
+	if (target->mark && s->is_tcp)
+		separate_ports(s->fd, target->mark);
+	if (connect(s->fd, (struct sockaddr *)&address, length) < 0 && errno != EINPROGRESS)
+		s->error = errno;
+	if (s->error == EADDRNOTAVAIL || s->error == ENOMEM || s->error == EPERM)
+		return false;
+	if (!s->is_tcp && !s->error)
+		s->error = send_datagram(s->fd, target->check, query_id);
+	return s->error != ENOBUFS && s->error != EAGAIN;
 }
 
 static void end_socket_probe(struct hf_probe *probe)
@@ -191,16 +172,58 @@ static void end_socket_probe(struct hf_probe *probe)
 	const struct linger reset = { .l_onoff = 1 };
 	struct socket_probe *s = (struct socket_probe *)probe;
 
-	if (!s->error)
-		uv_poll_stop(&s->poll);
-	setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
-	close(s->fd);
-	uv_close(s->error ? (uv_handle_t *)&s->error_timer : (uv_handle_t *)&s->poll,
-		 hf_handle_free_data);
+	if (s->exchange)
+		hf_remote_exchange_delete(s->prober, s->exchange);
+	if (s->waiter) {
+		stop_waiting(s);
+		setsockopt(s->fd, SOL_SOCKET, SO_LINGER, &reset, sizeof(reset));
+		close(s->fd);
+	}
+	free(s);
 }
 
-/* The boolean is `needs_sandbox`: only UDP probes parse untrusted data. */
-const struct hf_probe_ops hf_probe_tcp = { start_socket_probe, end_socket_probe, SOCK_STREAM, false,
-					   NULL };
-const struct hf_probe_ops hf_probe_udp = { start_socket_probe, end_socket_probe, SOCK_DGRAM, true,
-					   NULL };
+static struct hf_probe *start_socket_probe(struct hf_prober *prober,
+					   const struct hf_probe_target *target)
+{
+	const struct hf_check_traits traits = hf_check_traits_of(target->check);
+	struct socket_probe *s = malloc(sizeof(*s));
+	uint16_t query_id = 0;
+
+	if (!s)
+		return NULL;
+	*s = (struct socket_probe){
+		.prober = prober,
+		.waiter = malloc(uv_handle_size(UV_IDLE)),
+		.fd = -1,
+		.is_tcp = traits.protocol != IPPROTO_UDP,
+	};
+	if (!s->waiter || !open_socket(s, target, &query_id)) {
+		if (s->fd >= 0)
+			close(s->fd);
+		free(s->waiter);
+		free(s);
+		return NULL;
+	}
+	uv_idle_init(prober->loop, (uv_idle_t *)s->waiter);
+	s->waiter->data = s;
+	uv_idle_start((uv_idle_t *)s->waiter, on_batch_started);
+	if (traits.method == HF_METHOD_CONNECT ||
+	    (traits.method == HF_METHOD_GRPC && !hf_prober_supports_grpc()))
+		return &s->probe;
+	s->exchange = hf_remote_exchange_new(prober, &s->probe, target, query_id);
+	if (s->exchange)
+		return &s->probe;
+	end_socket_probe(&s->probe);
+	return NULL;
+}
+
+static struct hf_probe_progress read_socket_progress(const struct hf_probe *probe)
+{
+	const struct socket_probe *s = (const struct socket_probe *)probe;
+
+	return s->waiter ? (struct hf_probe_progress){ .is_delayed = poll_socket(s) }
+			 : s->exchange->progress;
+}
+
+const struct hf_probe_ops hf_probe_socket = { start_socket_probe, end_socket_probe,
+					      read_socket_progress };

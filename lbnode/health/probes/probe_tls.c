@@ -24,7 +24,6 @@ void hf_probe_tls_set_options(CURL *easy, const struct hf_certificate *certifica
 	curl_easy_setopt(easy, CURLOPT_SSL_VERIFYHOST, 0L);
 	curl_easy_setopt(easy, CURLOPT_SSLVERSION, (long)CURL_SSLVERSION_TLSv1_0);
 	curl_easy_setopt(easy, CURLOPT_SSL_CIPHER_LIST, "DEFAULT:@SECLEVEL=0");
-	curl_easy_setopt(easy, CURLOPT_SSL_SESSIONID_CACHE, 0L);
 	if (!certificate->chain)
 		return;
 	set_pem(easy, CURLOPT_SSLCERT_BLOB, certificate->chain);

@@ -352,6 +352,7 @@ void hf_agents_on_probe_returned(struct hf_agents *agents, const struct hf_retur
 	struct hf_agent_state *agent = &agents->by_backend[probe->backend];
 
 	agent->has_answered = true;
+	agents->has_remote_return |= !agent->is_local;
 	agent->is_unreachable = false;
 	agent->version = probe->host_version;
 	agent->version_expires_at.ms = now.ms + VERSION_LIFETIME_MS;

@@ -129,6 +129,7 @@ struct hf_agents {
 	/* Increases when a backend is given up. All slots must then be checked. */
 	uint32_t given_up_count;
 
+	bool has_remote_return; /* another machine has returned a probe; the caller clears it */
 	/* Rate limits: the next list and the next probe are allowed from these times on. */
 	struct hf_ms list_budget_at, probe_budget_at;
 };
@@ -151,6 +152,12 @@ void hf_agents_set_member_state(struct hf_agents *agents, uint16_t id,
 /* Forgets the visibility of the services with these bits, since their ids were given to other
  * services. */
 void hf_agents_forget_services(struct hf_agents *agents, uint32_t bits);
+
+/* Returns how many probes in a row have not come back, apart from the one on its way. */
+static inline uint32_t hf_agent_lost_probes(const struct hf_agent_state *agent)
+{
+	return agent->unanswered_probes ? agent->unanswered_probes - 1 : 0;
+}
 
 /* Returns whether the node's rate limit allows a probe now. */
 bool hf_agents_may_probe(const struct hf_agents *agents, struct hf_ms now);

@@ -58,12 +58,12 @@ struct outcomes {
 	double total, failed;
 };
 
-/* Adds a service's connections of the last `seconds`. `s` may be NULL. A failed handshake counts
+/* Adds a service's connections of the last `seconds`. A failed handshake counts
  * only if its SYN was retransmitted, which a flood does not do. HF_RESULT_CUT is a connection that
  * the service closed without an answer. */
 static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s, uint32_t seconds)
 {
-	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++) {
+	for (uint32_t i = 0; i < MIN(seconds, HF_REPORT_SECONDS); i++) {
 		const uint16_t *count = s->second[i].count;
 		const uint32_t unanswered = count[HF_RESULT_ABANDONED] + count[HF_RESULT_WAITING];
 		const uint32_t failed = s->second[i].syn_retries + count[HF_RESULT_CUT];
@@ -75,29 +75,28 @@ static void add_outcomes(struct outcomes *sum, const struct hf_service_report *s
 	}
 }
 
+/* Only the service that `key` names counts, or without one, all of the pool's. Another service's
+ * bursts are not due to the clients that have moved. */
 static void add_peer_outcomes(struct outcomes *sum, const struct hf_evidence *e,
-			      const struct hf_host_report *peer, uint32_t seconds)
+			      const struct hf_host_report *peer, const struct hf_report_key *key,
+			      uint32_t seconds)
 {
 	for (uint32_t i = 0; peer && i < peer->count; i++)
-		if (hf_evidence_find_service(e, &peer->service[i]))
+		if (key->vip.family ? hf_report_key_equal(&peer->service[i].key, key)
+				    : !!hf_evidence_find_service(e, &peer->service[i]))
 			add_outcomes(sum, &peer->service[i], seconds);
 }
 
-/* Estimates the fraction of the pool's new connections that fail while the faulty backend is still
- * in use. `f` describes its fault, and `weight_fraction` is its fraction of the pool's weights. */
+/* Estimates the fraction of the service's new connections that fail while the faulty backend is
+ * still in use. `f` describes its fault, and `weight_fraction` is its fraction of the pool's
+ * weights. */
 double hf_pool_estimate_failure_rate(const struct hf_evidence *e,
 				     const struct hf_outlier_finding *f, double weight_fraction)
 {
-	struct outcomes pool = { 0 }, service = { 0 };
+	struct outcomes pool = { 0 };
 
-	for (uint32_t i = 0; i < e->peer_count; i++) {
-		add_peer_outcomes(&pool, e, e->peer[i], HF_REPORT_SECONDS);
-		add_outcomes(&service, hf_report_find(e->peer[i], &f->key), HF_REPORT_SECONDS);
-	}
-	/* The fault affects only one service, so scale by that service's part of the pool's
-	 * connections. */
-	if (service.total && pool.total)
-		weight_fraction *= service.total / pool.total;
+	for (uint32_t i = 0; i < e->peer_count; i++)
+		add_peer_outcomes(&pool, e, e->peer[i], &f->key, HF_REPORT_SECONDS);
 	/* The backend's failures plus those of the peers. The peers' rate gets two extra failures
 	 * and two extra passes, because a few connections that all passed don't show that none
 	 * fails (Agresti and Coull, 1998). */
@@ -107,7 +106,8 @@ double hf_pool_estimate_failure_rate(const struct hf_evidence *e,
 
 /* Whether the peers' failure rate in the last `seconds` is significantly above `baseline`. Most
  * peers must be affected: if just one more backend fails, the ejection is not the cause. */
-static bool fails_more_within(const struct hf_evidence *e, double baseline, uint32_t seconds)
+static bool fails_more_within(const struct hf_evidence *e, const struct hf_report_key *key,
+			      double baseline, uint32_t seconds)
 {
 	uint32_t peers_with_clients = 0, worse_peers = 0;
 	double expected = 0, excess = 0;
@@ -115,7 +115,7 @@ static bool fails_more_within(const struct hf_evidence *e, double baseline, uint
 	for (uint32_t i = 0; i < e->peer_count; i++) {
 		struct outcomes peer = { 0 };
 
-		add_peer_outcomes(&peer, e, e->peer[i], seconds);
+		add_peer_outcomes(&peer, e, e->peer[i], key, seconds);
 		if (!peer.total)
 			continue;
 		peers_with_clients++;
@@ -130,10 +130,11 @@ static bool fails_more_within(const struct hf_evidence *e, double baseline, uint
 
 /* Tests windows of doubling length, up to `seconds`. Short windows detect a sharp rise quickly, and
  * long ones a small rise. */
-bool hf_peers_fail_more_than(const struct hf_evidence *e, double baseline, uint32_t seconds)
+bool hf_peers_fail_more_than(const struct hf_evidence *e, const struct hf_report_key *key,
+			     double baseline, uint32_t seconds)
 {
 	for (uint32_t window = 2; window <= HF_REPORT_SECONDS; window *= 2)
-		if (fails_more_within(e, baseline, MIN(window, seconds)))
+		if (fails_more_within(e, key, baseline, MIN(window, seconds)))
 			return true;
 	return false;
 }

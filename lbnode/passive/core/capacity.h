@@ -16,15 +16,16 @@ bool hf_peers_are_overloaded(const struct hf_evidence *evidence, const struct hf
 bool hf_service_lacks_capacity(const struct hf_evidence *evidence,
 			       const struct hf_service_report *own);
 
-/* Estimates the fraction of the pool's new connections that fail while the faulty backend is still
- * in use. This is the baseline for hf_peers_fail_more_than(). `weight_fraction` is the backend's
- * fraction of the pool's weights. */
+/* Estimates the fraction of the service's new connections that fail while the faulty backend is
+ * still in use. This is the baseline for hf_peers_fail_more_than(). `weight_fraction` is the
+ * backend's fraction of the pool's weights. */
 double hf_pool_estimate_failure_rate(const struct hf_evidence *evidence,
 				     const struct hf_outlier_finding *finding,
 				     double weight_fraction);
 
 /* Whether the peers now fail a significantly greater fraction of their connections than `baseline`.
  * Only the last `seconds` count, and only failures that load can cause. */
-bool hf_peers_fail_more_than(const struct hf_evidence *evidence, double baseline, uint32_t seconds);
+bool hf_peers_fail_more_than(const struct hf_evidence *evidence, const struct hf_report_key *key,
+			     double baseline, uint32_t seconds);
 
 #endif

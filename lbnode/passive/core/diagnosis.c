@@ -298,6 +298,9 @@ static bool explain_finding(struct hf_diagnosis *out, const struct hf_outlier_fi
 			    "its answers come too late, and other backends are slow, too: the pool "
 			    "has too little capacity, or something that all backends need is slow");
 		set_remedy(out, "Add backends to the pool, or reduce its load.");
+	} else if (f->result >= HF_RESULT_ABANDONED && f->pass_rate > 0) {
+		append_text(out, "its service answers most clients too late, or not at all");
+		set_service_remedy(out, s, "journalctl -n 30 -u");
 	} else {
 		explain_result(out, s, f->result, e->report);
 		append_text(out, "%s", f->lacks_capacity ? "; other backends are overloaded" : "");
@@ -328,6 +331,28 @@ bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struc
 	return check->type && key->vip.family && key->port;
 }
 
+/* Explains a cause that needs no check. Without lbhost, only probes have shown it. */
+static bool explain_server(struct hf_diagnosis *out, const struct hf_cause *cause,
+			   const struct hf_config_pool *pool, const struct hf_evidence *e)
+{
+	const struct hf_report_key key = e->service_count ? hf_service_report_key(e->services[0])
+							  : (struct hf_report_key){ 0 };
+	const struct hf_service_report *s = hf_report_find(e->report, &key);
+
+	if (!e->had_lbhost) {
+		append_text(out, "the nodes' probes have stopped getting through");
+		set_remedy(out,
+			   "Start the server. If its firewall now rejects the nodes, admit them, "
+			   "or set `check: false` for it.");
+		return true;
+	}
+	if (cause->code == HF_CAUSE_HOST_SILENT)
+		return explain_tunnel(out, pool, e);
+	if (s)
+		explain_refused(out, s);
+	return s;
+}
+
 /* Explains a failed health check. "Silent" means that the check got no answer at all. `s->check` is
  * what lbhost has seen of the last check through the tunnel. */
 static bool explain_check(struct hf_diagnosis *out, const struct hf_cause *cause,
@@ -351,6 +376,8 @@ static bool explain_check(struct hf_diagnosis *out, const struct hf_cause *cause
 		set_remedy(out, "kubectl -n kube-system get pod -o wide");
 		return true;
 	}
+	if (cause->code == HF_CAUSE_HOST_SILENT || cause->code == HF_CAUSE_PORTS_CLOSED)
+		return explain_server(out, cause, pool, e);
 	if (hf_diagnosis_checked_service(pool, e, &key))
 		s = hf_report_find(e->report, &key);
 	if (is_silent && (is_tunnelled || e->report_error == -ETIMEDOUT) &&
@@ -391,8 +418,8 @@ static const char *troubleshooting_hint(const struct hf_cause *cause, bool is_tu
 			       ? ", though its checks through the tunnel are good: look at its "
 				 "default route, its firewall, stateful firewalls on the path, and "
 				 "routers that filter by source"
-			       : ", though its own address answers checks: look at lbhost, its "
-				 "--allow, and the VIP on the loopback device";
+			       : ": look at lbhost, its --allow, and the VIP on the loopback "
+				 "device";
 	/* Any failure other than silence shows that packets get through the tunnel. */
 	if (!is_tunnelled || !e->answers_pings || cause->code != HF_CAUSE_SILENT)
 		return "";

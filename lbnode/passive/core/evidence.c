@@ -32,6 +32,12 @@ uint32_t hf_evidence_window_s(const struct hf_evidence *e, const struct hf_repor
 	return seconds;
 }
 
+bool hf_service_has_one_port(const struct hf_config_service *s)
+{
+	return (s->protocol == IPPROTO_TCP || s->protocol == IPPROTO_UDP) && s->port &&
+	       s->port == s->last_port && hf_prefix_is_host(&s->vips);
+}
+
 bool hf_service_matches_key(const struct hf_config_service *service,
 			    const struct hf_report_key *key)
 {

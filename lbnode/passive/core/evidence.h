@@ -33,8 +33,9 @@ struct hf_evidence {
 	bool has_sent_conn_list;
 	/* lbhost sends back the test packets that this node sends through the tunnel. */
 	bool returns_tunnel_probes;
-	bool answers_pings; /* the backend's own address answers pings */
-	int report_error;   /* why there is no report: a negative errno, or 0 */
+	bool answers_pings;	/* the backend's own address answers pings */
+	struct hf_ms report_at; /* when the last request for it ended */
+	int report_error;	/* why there is no report: a negative errno, or 0 */
 	/* If the backend's machine is also a load balancer node: whether that node is alive. Such a
 	 * node runs the backend's lbhost. */
 	enum hf_presence node_presence;
@@ -44,11 +45,13 @@ struct hf_evidence {
 	/* No client gets an answer, while nearly all clients of other backends do. */
 	bool answers_no_client;
 	uint64_t connections_started, connections_answered; /* counts for the last 10 s */
+	/* The same counts for the pool's services, at all backends. */
+	struct {
+		uint64_t begun, answered;
+	} pool_connections;
 	/* For each of `services`, whether any backend has ever answered a client. NULL: unknown. */
 	const bool *service_has_answered;
 
-	/* lbhost has found sockets that it can't see, as those of containers behind NAT. */
-	bool has_hidden_sockets;
 	bool is_this_machine;
 	bool may_have_lbhost; /* it is too early to conclude that the backend has none */
 
@@ -73,6 +76,14 @@ bool hf_evidence_limit_window(struct hf_evidence *evidence, const struct hf_repo
 /* Returns how many of the last seconds count for a service. */
 uint32_t hf_evidence_window_s(const struct hf_evidence *evidence, const struct hf_report_key *key);
 
+/* Returns the key by which reports identify the service. A range is represented by its start. */
+static inline struct hf_report_key hf_service_report_key(const struct hf_config_service *service)
+{
+	return (struct hf_report_key){ service->vips.address, service->port, service->protocol };
+}
+
+/* Whether the service has one VIP, and one port of TCP or UDP. */
+bool hf_service_has_one_port(const struct hf_config_service *service);
 /* Whether the configured service covers the VIP, port and protocol in `key`. */
 bool hf_service_matches_key(const struct hf_config_service *service,
 			    const struct hf_report_key *key);

@@ -60,6 +60,16 @@ static struct hf_step_counts count_step(const struct hf_service_report *s, enum 
 	return counts;
 }
 
+static uint32_t count_result(const struct hf_service_report *s, enum hf_conn_result result,
+			     uint32_t seconds)
+{
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; s && i < MIN(seconds, HF_REPORT_SECONDS); i++)
+		count += s->second[i].count[result];
+	return count;
+}
+
 /* Counts of the peers' connections to the same service. */
 struct peer_counts {
 	/* Counted only at peers where some connection has passed, since the others may have the
@@ -77,9 +87,12 @@ static struct peer_counts count_at_peers(const struct hf_evidence *e,
 	struct peer_counts sum = { 0 };
 
 	for (uint32_t i = 0; i < e->peer_count; i++) {
-		const struct hf_step_counts t =
-			count_step(hf_report_find(e->peer[i], key), step, seconds);
+		const struct hf_service_report *s = hf_report_find(e->peer[i], key);
+		struct hf_step_counts t = count_step(s, step, seconds);
 
+		/* An abandoned connection counts when it ends, long after its handshake. */
+		if (step != HF_CONN_STEP_ANSWER)
+			t.passed -= count_result(s, HF_RESULT_ABANDONED, seconds);
 		sum.failed += t.failed;
 		sum.serving_peers += t.passed > 0;
 		sum.passed += t.passed;
@@ -207,6 +220,12 @@ static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outl
 {
 	const double rate = MAX(peer_usual_failure_rate(e, f, seconds),
 				own_usual_close_rate(e, f, seconds + 1));
+	/* Clients that only this backend refuses are part of the usual rate, too. */
+	const uint32_t others =
+		f->result != HF_RESULT_CUT
+			? 0
+			: own->pending + count_result(hf_report_find(e->report, &f->key),
+						      HF_RESULT_REFUSED, seconds + 1);
 	double p_value = 1;
 
 	/* More than a hundred failures are never a coincidence. */
@@ -215,8 +234,7 @@ static bool may_be_coincidence(const struct hf_evidence *e, const struct hf_outl
 	/* An upper bound for the probability of k or more failures in n connections: C(n, k) *
 	 * rate^k. */
 	for (uint32_t i = 1; i <= own->failed; i++)
-		p_value *= rate *
-			   (own->passed + (f->result == HF_RESULT_CUT ? own->pending : 0) + i) / i;
+		p_value *= rate * (own->passed + others + i) / i;
 	return p_value > MAX_P_VALUE;
 }
 
@@ -340,6 +358,27 @@ static enum hf_harm classify_total_failure(const struct hf_evidence *e,
 	}
 }
 
+/* Rates the harm when some connections pass, but most fail, at the peers too. */
+static enum hf_harm classify_common_failure(const struct hf_service_report *s,
+					    const struct failure_sum *failures)
+{
+	const bool has_real_clients = failures->syn_retries >= MIN_FAILURES;
+
+	switch (failures->dominant) {
+	case HF_RESULT_DROPPED:
+	case HF_RESULT_UNCONFIRMED:
+		/* A firewall may be keeping unwanted clients out. */
+		return !has_real_clients	  ? HF_HARM_NONE
+		       : s->facts & HF_QUEUE_FULL ? HF_HARM_CERTAIN
+						  : HF_HARM_POSSIBLE;
+	case HF_RESULT_ABANDONED:
+	case HF_RESULT_WAITING:
+		return s->facts & HF_HAS_ANSWERED ? HF_HARM_CERTAIN : HF_HARM_NONE;
+	default:
+		return failures->dominant == HF_RESULT_IDLE ? HF_HARM_NONE : HF_HARM_POSSIBLE;
+	}
+}
+
 /* Whether the service is meant to answer, so that silence (IDLE, ABANDONED or WAITING) is a fault.
  * It is if it has answered here before, or answers at two peers. One peer is not enough: it may be
  * the broken one, and be sending error messages. Always true for other failures. */
@@ -348,6 +387,14 @@ static bool is_answer_expected(const struct hf_service_report *s, enum hf_conn_r
 {
 	return !hf_result_fails_step(failure, HF_CONN_STEP_ANSWER) || failure == HF_RESULT_CUT ||
 	       s->facts & HF_HAS_ANSWERED || peers->serving_peers > 1;
+}
+
+/* Whether nothing passes here, and hardly more than a tenth at the peers. If nothing passes there
+ * either, their failures count too: a quiet service has only a few at each backend. */
+static bool fails_everywhere(const struct hf_step_counts *own, const struct peer_counts *peers)
+{
+	return !own->passed && peers->passed * 10 < peers->total + 10 &&
+	       own->failed + (peers->passed ? 0 : peers->failed) >= MIN_FAILURES_IF_ALL_FAIL;
 }
 
 static void update_worst(struct hf_outlier_finding *worst, struct hf_outlier_finding other)
@@ -386,15 +433,14 @@ static struct hf_outlier_finding evaluate_step(const struct hf_evidence *e,
 			continue;
 		f.pass_rate = f.cause_facts ? 0 : (double)own.passed / (own.passed + own.failed);
 		peers = count_at_peers(e, &s->key, step, ago + 1);
-		/* If the peers do better, clients should go there. Otherwise test for a failure of
-		 * the whole pool: nothing passes here, and hardly more than a tenth at the
-		 * peers. */
 		if (is_outlier(e, &f, &own, &failures))
 			f.harm = is_answer_expected(s, f.result, &peers) ? HF_HARM_AVOIDABLE
 									 : HF_HARM_POSSIBLE;
-		else if (!own.passed && own.failed >= MIN_FAILURES_IF_ALL_FAIL &&
-			 peers.passed * 10 < peers.total + 10)
+		else if (fails_everywhere(&own, &peers))
 			f.harm = classify_total_failure(e, s, &failures);
+		if (!f.harm && own.passed && own.failed >= own.passed + MIN_FAILURES &&
+		    peers.failed >= peers.passed)
+			f.harm = classify_common_failure(s, &failures);
 		update_worst(&worst, f);
 	}
 	return worst;
@@ -515,6 +561,10 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 	    (e->returns_tunnel_probes &&
 	     (sees_clients || (e->had_lbhost && !e->report && !e->report_error))))
 		return worst;
+	/* They may also be those of another pool with the same host. */
+	if (!is_tunnel_broken &&
+	    e->pool_connections.begun < e->pool_connections.answered + MIN_CONNECTIONS)
+		return worst;
 	if (e->answers_no_client ||
 	    (is_tunnel_broken && e->connections_started >= MIN_FAILURES_IF_ALL_FAIL &&
 	     !e->connections_answered))
@@ -527,33 +577,25 @@ struct hf_outlier_finding hf_outlier_detect(const struct hf_evidence *e)
 	return worst;
 }
 
-static uint32_t count_waiting(const struct hf_service_report *s, uint32_t seconds)
-{
-	uint32_t count = 0;
-
-	for (uint32_t i = 0; i < MIN(seconds, HF_REPORT_SECONDS); i++)
-		count += s->second[i].count[HF_RESULT_WAITING];
-	return count;
-}
-
 /* Whether a backend that was ejected for `f` fails again, at any step. */
 static bool fails_again(const struct hf_evidence *e, const struct hf_service_report *s,
 			const struct hf_outlier_finding *f)
 {
+	/* A slow answer counts as a failure only if the earlier fault was a hang. */
 	const bool has_hung = f->step == HF_CONN_STEP_ANSWER && f->result != HF_RESULT_CUT;
+	const uint32_t slow = count_result(s, HF_RESULT_WAITING, e->seconds) +
+			      count_result(s, HF_RESULT_ABANDONED, e->seconds);
 
 	for (enum hf_conn_step step = 0; step < HF_CONN_STEPS; step++) {
 		const struct hf_step_counts own = count_step(s, step, e->seconds);
-		/* A slow answer counts as a failure only if the earlier fault was a hang. */
-		const uint32_t slow =
-			step == HF_CONN_STEP_ANSWER && !has_hung ? count_waiting(s, e->seconds) : 0;
+		const uint32_t excused = step == HF_CONN_STEP_ANSWER && !has_hung ? slow : 0;
 		const struct peer_counts peers = count_at_peers(e, &s->key, step, RECENT_S);
 		const bool is_failure_rare = peers.passed * 10 >= peers.total * 9;
 
 		/* Most connections must pass at the peers. Here, failures must outnumber passes: by
 		 * one if failures are rare at the peers, and otherwise by two. */
 		if (peers.passed * 2 > peers.total &&
-		    own.failed > own.passed + slow + !is_failure_rare)
+		    own.failed > own.passed + excused + !is_failure_rare)
 			return true;
 	}
 	return false;

@@ -35,6 +35,7 @@ struct hf_outlier_finding {
 	uint16_t cause_facts;
 	/* The backend's tunnel is broken: lbhost does not return this node's test packets. */
 	bool is_tunnel_broken;
+	bool is_port_closed; /* by ports.h, which needs no clients */
 	/* Peers are overloaded, so they could not take over the backend's clients. */
 	bool lacks_capacity;
 	double pass_rate; /* the fraction of the backend's connections that still pass */

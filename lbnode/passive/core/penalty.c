@@ -1,17 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/*
- * The state machine of penalties (drawn in penalty.h), which work like a circuit breaker. A backend
- * that fails its clients gets a penalty for that service. The states are:
- * - EJECTED: the backend gets no new connections of the service.
- * - HALF_OPEN: after a backoff, it gets a small share of them as a test.
- * - UNDONE: the penalty was lifted because the pool did worse without the backend.
- * - ENDED: the backend is back, with a slow start. The entry is retained for a while.
- * The first two states are active.
- *
- * Once a second, hf_penalties_evaluate() runs for each suspect (`s`): a pool member (backend) that
- * may be failing. It advances the suspect's penalties, and starts one for each new finding (a
- * detected fault). The suspect's peers are the pool's other backends.
- */
+/* The state machine that penalty.h draws. A suspect's peers are its pool's other backends. */
 #include "lbnode/passive/core/penalty.h"
 
 #include <netinet/in.h>
@@ -19,7 +7,7 @@
 #include <sys/param.h>
 
 #include "lbnode/passive/core/capacity.h"
-#include "lbnode/passive/core/diagnosis.h"
+#include "lib/base/format.h"
 
 /* How long a penalty lasts if the service may just be restarting. All these times are in
  * seconds. */
@@ -40,11 +28,6 @@
 static uint32_t seconds_since(struct hf_stamp then, struct hf_stamp now)
 {
 	return hf_stamp_age(then, now).tenths / HF_STAMPS_PER_SECOND;
-}
-
-static uint64_t key_of_suspect(const struct hf_suspect *s)
-{
-	return hf_health_key(s->pool->name, s->member->member.identity);
 }
 
 static uint32_t find_first_penalty(const struct hf_penalties *p, uint64_t member_key)
@@ -104,6 +87,15 @@ struct hf_stamp hf_penalty_next_half_open(const struct hf_penalty *p)
 
 struct hf_cause hf_penalty_cause(const struct hf_penalty *p)
 {
+	const struct hf_report_key *key = &p->finding.key;
+
+	if (p->finding.is_port_closed && (key->protocol == IPPROTO_UDP || !p->finding.cause_facts))
+		return hf_cause_make(
+			HF_CAUSE_OTHER,
+			HF_FORMAT("%s port %u %s", key->protocol == IPPROTO_UDP ? "UDP" : "TCP",
+				  key->port,
+				  p->finding.result == HF_RESULT_REFUSED ? "is closed"
+									 : "does not answer"));
 	if (p->finding.result == HF_RESULT_REFUSED)
 		return hf_cause_make(HF_CAUSE_REFUSED, "");
 	if (p->finding.result == HF_RESULT_CUT)
@@ -139,7 +131,8 @@ static bool is_half_open_due(const struct hf_penalty *p, const struct hf_evidenc
 {
 	return stamp.tenths >= hf_penalty_next_half_open(p).tenths ||
 	       (e->seconds >= BACKOFF_MIN_S &&
-		hf_peers_fail_more_than(e, p->baseline_failure_rate / 4, e->seconds));
+		hf_peers_fail_more_than(e, &p->finding.key, p->baseline_failure_rate / 4,
+					e->seconds));
 }
 
 static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, struct hf_evidence e,
@@ -150,7 +143,7 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 	/* Undoes the penalty at the first sign of overload at the peers, without waiting for
 	 * clients to time out. Once queues have grown, they take long to shrink. */
 	if (hf_peers_are_overloaded(&e, &p->finding.key) ||
-	    hf_peers_fail_more_than(&e, p->baseline_failure_rate,
+	    hf_peers_fail_more_than(&e, &p->finding.key, p->baseline_failure_rate,
 				    seconds_since(p->started_at, stamp)))
 		return HF_PENALTY_UNDONE;
 	e.seconds = seconds_since(p->changed_at, stamp);
@@ -176,9 +169,28 @@ static bool has_caused_overload(const struct hf_penalty *p, const struct hf_susp
 	       hf_peers_are_overloaded(&s->evidence, &p->finding.key);
 }
 
+/* If nothing on the host answers, this node may be the one that is cut off, so the checkers decide
+ * about silence. */
+static bool is_closed(const struct hf_suspect *s, const struct hf_report_key *key)
+{
+	const struct hf_port *closed = NULL;
+	bool host_answers = s->evidence.returns_tunnel_probes;
+
+	for (uint32_t i = 0; s->ports && i < s->ports->count; i++) {
+		const struct hf_port *port = &s->ports->port[i];
+
+		host_answers |= port->answer == HF_PORT_ACCEPTS;
+		if (port->state == HF_PORT_CLOSED && hf_report_key_equal(&port->key, key))
+			closed = port;
+	}
+	return closed && (host_answers || closed->answer != HF_PORT_IS_SILENT);
+}
+
 static enum hf_penalty_state next_penalty_state(const struct hf_penalty *p,
 						const struct hf_suspect *s, struct hf_stamp stamp)
 {
+	if (p->finding.is_port_closed)
+		return is_closed(s, &p->finding.key) ? HF_PENALTY_EJECTED : HF_PENALTY_ENDED;
 	/* An operator ends a penalty by undraining the backend. */
 	if (s->undrained_at.tenths > p->started_at.tenths)
 		return HF_PENALTY_ENDED;
@@ -269,7 +281,7 @@ static double weight_fraction(const struct hf_suspect *s)
 
 	for (uint32_t i = 0; i < s->member_count; i++)
 		weights += hf_backend_apply_factor(&s->members[i], s->members[i].weight);
-	return hf_backend_apply_factor(s->member, s->member->weight) / weights;
+	return hf_backend_apply_factor(s->member, s->member->weight) / MAX(weights, 1);
 }
 
 /* Inserts the penalty, or replaces the member's earlier one of the same scope. Returns false if the
@@ -301,12 +313,13 @@ static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspec
 			  const struct hf_outlier_finding *f, struct hf_stamp stamp)
 {
 	const struct hf_penalty *first;
-	const uint32_t count = hf_penalties_find(penalties, key_of_suspect(s), &first);
+	const uint32_t count = hf_penalties_find(penalties, s->member->key, &first);
 	const struct hf_penalty candidate = {
-		.member_key = key_of_suspect(s),
-		.pool_key = hf_health_key(s->pool->name, 0),
+		.member_key = s->member->key,
+		.pool_key = hf_name_key(s->pool->name),
 		.finding = *f,
-		.is_pool_wide = !f->key.vip.family || count >= HF_WINDOW_LIMITS_MAX / 2,
+		.is_pool_wide = !f->key.vip.family ||
+				(!f->is_port_closed && count >= HF_WINDOW_LIMITS_MAX / 2),
 		.started_at = stamp,
 		.changed_at = stamp,
 		.baseline_failure_rate =
@@ -314,22 +327,51 @@ static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspec
 		.survives_round = true,
 	};
 
-	if (can_pool_afford(penalties, s, &candidate) && insert_penalty(penalties, &candidate))
+	if ((f->is_port_closed || can_pool_afford(penalties, s, &candidate)) &&
+	    insert_penalty(penalties, &candidate))
 		penalties->on_change(s, &candidate, HF_PENALTY_ENDED);
 	return !candidate.is_pool_wide;
 }
 
-/* Updates the member's penalties, and starts new ones. */
+static bool has_closed_port(const struct hf_penalties *penalties, uint64_t member_key,
+			    const struct hf_report_key *key)
+{
+	const struct hf_penalty *p;
+
+	for (uint32_t n = hf_penalties_find(penalties, member_key, &p); n; n--, p++)
+		if (p->finding.is_port_closed && hf_penalty_is_active(p) &&
+		    hf_report_key_equal(&p->finding.key, key))
+			return true;
+	return false;
+}
+
+static void eject_closed_port(struct hf_penalties *penalties, const struct hf_suspect *s,
+			      const struct hf_port *port, struct hf_stamp stamp)
+{
+	const struct hf_outlier_finding f = {
+		.harm = HF_HARM_AVOIDABLE,
+		.key = port->key,
+		.result = port->answer == HF_PORT_IS_SILENT ? HF_RESULT_DROPPED : HF_RESULT_REFUSED,
+		.cause_facts = port->closed_reports ? HF_NO_LISTENER : 0,
+		.is_port_closed = true,
+	};
+
+	if (is_closed(s, &f.key) && !has_closed_port(penalties, s->member->key, &f.key))
+		start_penalty(penalties, s, &f, stamp);
+}
+
 void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspect *s,
 			   struct hf_stamp stamp)
 {
-	const uint64_t member_key = key_of_suspect(s);
+	const uint64_t member_key = s->member->key;
 	struct hf_evidence e = s->evidence;
 	struct hf_outlier_finding finding;
 
 	for (uint32_t i = find_first_penalty(penalties, member_key);
 	     i < penalties->count && penalties->items[i].member_key == member_key; i++)
 		update_penalty(penalties, &penalties->items[i], s, stamp);
+	for (uint32_t i = 0; s->ports && i < s->ports->count; i++)
+		eject_closed_port(penalties, s, &s->ports->port[i], stamp);
 	if (!is_eligible(s))
 		return;
 	hf_penalties_limit_evidence(penalties, member_key, &e, stamp);
@@ -358,7 +400,8 @@ void hf_penalties_end_round(struct hf_penalties *p)
 
 static bool covers_service(const struct hf_penalty *p, const struct hf_config_service *service)
 {
-	if (!hf_penalty_is_active(p) || service->stateless)
+	if (!hf_penalty_is_active(p) ||
+	    (service->stateless && p->finding.key.protocol != IPPROTO_UDP))
 		return false;
 	if (p->is_pool_wide)
 		return service->protocol == IPPROTO_TCP || p->finding.is_tunnel_broken;
@@ -366,33 +409,61 @@ static bool covers_service(const struct hf_penalty *p, const struct hf_config_se
 	       hf_service_matches_key(service, &p->finding.key);
 }
 
+bool hf_penalties_cover(const struct hf_penalties *penalties, uint64_t member_key,
+			const struct hf_config_service *service)
+{
+	const struct hf_penalty *p;
+
+	for (uint32_t n = hf_penalties_find(penalties, member_key, &p); n; n--)
+		if (covers_service(p++, service))
+			return true;
+	return false;
+}
+
+/* Whether clients still come to a closed port: no other backend has it open, or they can't be
+ * diverted. */
+static bool keeps_clients(const struct hf_penalties *penalties, const struct hf_suspect *s,
+			  const struct hf_penalty *p)
+{
+	for (uint32_t i = 0; i < s->evidence.service_count; i++)
+		if (hf_service_matches_key(s->evidence.services[i], &p->finding.key) &&
+		    !covers_service(p, s->evidence.services[i]))
+			return true;
+	for (const struct hf_backend_status *m = s->members; m < s->members + s->member_count; m++)
+		if (m->weight && !has_closed_port(penalties, m->key, &p->finding.key))
+			return false;
+	return true;
+}
+
 struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *penalties,
 						 const struct hf_suspect *s)
 {
 	struct hf_penalty_summary sum = { .weight = s->member->weight };
 	const struct hf_penalty *first;
-	const uint32_t count = hf_penalties_find(penalties, key_of_suspect(s), &first);
+	const uint32_t count = hf_penalties_find(penalties, s->member->key, &first);
 
-	if (!is_eligible(s))
-		return sum;
 	for (const struct hf_penalty *p = first; p < first + count; p++) {
+		if (p->finding.is_port_closed ? !hf_backend_is_up(s->member) : !is_eligible(s))
+			continue;
 		sum.was_undone |= p->state == HF_PENALTY_UNDONE;
-		sum.count += hf_penalty_is_active(p);
-		if (hf_penalty_is_active(p) && (!sum.example || p->is_pool_wide))
+		if (!hf_penalty_is_active(p))
+			continue;
+		sum.count++;
+		if (p->finding.is_port_closed && s->member->weight &&
+		    keeps_clients(penalties, s, p)) {
+			sum.keeps_clients = true;
 			sum.example = p;
+		} else if (!sum.example || (p->is_pool_wide && !sum.keeps_clients)) {
+			sum.example = p;
+		}
 	}
 	if (!sum.example)
 		return sum;
 	/* The member counts as down only if an active penalty covers each of the pool's
 	 * services. */
-	for (uint32_t i = 0; i < s->evidence.service_count; i++) {
-		const struct hf_penalty *p = first;
-
-		while (p < first + count && !covers_service(p, s->evidence.services[i]))
-			p++;
-		if (p == first + count)
+	for (uint32_t i = 0; i < s->evidence.service_count; i++)
+		if (!hf_penalties_cover(penalties, s->member->key, s->evidence.services[i]))
 			return sum;
-	}
 	sum.is_down = true;
 	/* Rounds up, so that a half-open member has a weight above 0. */
 	sum.weight = howmany(sum.weight * sum.example->share, HF_PENALTY_PARTS);

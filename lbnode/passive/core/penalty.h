@@ -18,6 +18,8 @@
  * penalty. An ENDED penalty is retained for a while: for the slow start, and so that the data plane
  * finds the connections that it has redirected. An ENDED penalty still becomes UNDONE if the other
  * backends turn out to be overloaded just after its end.
+ *
+ * A closed port (ports.h) is EJECTED for as long as it is closed, whatever `passive` says.
  */
 #ifndef HF_LBNODE_HEALTH_PENALTY_H
 #define HF_LBNODE_HEALTH_PENALTY_H
@@ -26,6 +28,7 @@
 #include "lbnode/health/core/failure.h"
 #include "lbnode/health/core/weights.h"
 #include "lbnode/passive/core/outlier_detection.h"
+#include "lbnode/passive/core/ports.h"
 
 enum hf_penalty_state {
 	HF_PENALTY_EJECTED,
@@ -49,8 +52,8 @@ struct hf_penalty {
 	/* When the penalty was last active, or the backend's report last showed failures or was
 	 * missing. */
 	struct hf_stamp last_failing_at;
-	/* The fraction of the pool's connections that failed before the penalty. If more fail with
-	 * it, it is undone. */
+	/* The fraction of the service's connections that failed before the penalty. If more fail
+	 * with it, it is undone. */
 	double baseline_failure_rate;
 	/* The penalty has replaced an earlier one of the same backend. */
 	bool is_repeat;
@@ -66,7 +69,8 @@ struct hf_suspect {
 	const struct hf_backend_status *members, *member;
 	uint32_t member_count;
 	struct hf_evidence evidence;
-	struct hf_stamp undrained_at; /* when an operator last undrained the member */
+	struct hf_stamp undrained_at;	     /* when an operator last undrained the member */
+	const struct hf_member_ports *ports; /* may be NULL */
 };
 
 /* All penalties of this node. Initialise it with zeros, and set on_change(). */
@@ -89,6 +93,10 @@ static inline bool hf_penalty_is_active(const struct hf_penalty *penalty)
 uint32_t hf_penalties_find(const struct hf_penalties *penalties, uint64_t member_key,
 			   const struct hf_penalty **first);
 
+/* Whether an active penalty of the member applies to the whole service. */
+bool hf_penalties_cover(const struct hf_penalties *penalties, uint64_t member_key,
+			const struct hf_config_service *service);
+
 /* Limits the evidence so that old failures can't start a new penalty. For a service with an active
  * penalty, none of it counts. For an ended or undone penalty, only the time since then counts. */
 void hf_penalties_limit_evidence(const struct hf_penalties *penalties, uint64_t member_key,
@@ -107,6 +115,8 @@ struct hf_penalty_summary {
 	const struct hf_penalty *example; /* one of the active penalties, or NULL */
 	uint32_t count;			  /* number of active penalties */
 	bool is_down;			  /* the penalties cover all services of the pool */
+	/* A port is closed, but its clients can't go elsewhere. */
+	bool keeps_clients;
 	/* One of the penalties is UNDONE. */
 	bool was_undone;
 	uint32_t weight; /* the member's remaining weight */

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* What lbnode does around its cores (lbnode/health/setup.c, l2_announcer.c and neighbours.c). */
+/* What lbnode does around its cores (lbnode/health/runner.c, l2_announcer.c and neighbours.c). */
 #include <stdlib.h>
 #include <string.h>
 

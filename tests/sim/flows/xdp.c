@@ -120,9 +120,11 @@ static void *look_up(void *map, const void *key)
 		return &current->backends[index];
 	if (map == &flows)
 		return index < BUCKETS ? &current->buckets[index] : NULL;
-	if (map == &penalties) /* each holds for all services */
-		return current->share[(__u16)index] == NO_PENALTY ? NULL
-								  : &current->share[(__u16)index];
+	/* Each penalty holds for a whole pool, so only keys with a protocol have one. */
+	if (map == &penalties)
+		return *(const __u64 *)key >> 48 && current->share[(__u16)index] != NO_PENALTY
+			       ? &current->share[(__u16)index]
+			       : NULL;
 	if (map == &nexthops)
 		return find_next_hop(index);
 	return map == &asked ? &current->asked[index] : look_up_scratch(map);

@@ -155,6 +155,17 @@ void node_stop(struct node *n)
 	n->members = NULL;
 }
 
+/* What the servers' lbhost reports. */
+static struct hf_server_view observe(void *node, const struct hf_health_target *t)
+{
+	const enum condition condition = world.server[server_of(t->member)].condition;
+
+	(void)node;
+	return (struct hf_server_view){ HF_SERVER_UNKNOWN, condition == SILENT	   ? HF_PORT_UNKNOWN
+							   : condition == REFUSING ? HF_PORT_CLOSED
+										   : HF_PORT_OPEN };
+}
+
 void node_start(struct node *n)
 {
 	static const struct node_callbacks output = { start_probe, cancel_probe, post_to_syncd,
@@ -162,6 +173,7 @@ void node_start(struct node *n)
 	uint64_t ids[NODES_MAX];
 
 	node_stop(n);
+	observe_server = observe;
 	n->health = health_node_new(&output, n, draw(UINT32_MAX), read_clock(n), now_ms());
 	if (!n->health)
 		abort();
@@ -181,21 +193,6 @@ static bool has_flows(void *context, const struct hf_config_pool *pool,
 	return now_ms().ms < world.server[server_of(member)].flows_until;
 }
 
-/* What the servers' lbhost reports. */
-static void report_udp_ports(struct node *n)
-{
-	for (uint32_t i = 0; i < hf_health_target_count(n->health); i++) {
-		const struct hf_health_target *t = hf_health_target(n->health, i);
-		const enum condition condition = server_of_target(n, i)->condition;
-
-		if (t->member->is_removed)
-			hf_health_set_udp_ports(n->health, t->key,
-						condition == SILENT	? HF_UDP_PORTS_UNKNOWN
-						: condition == REFUSING ? HF_UDP_PORTS_CLOSED
-									: HF_UDP_PORTS_OPEN);
-	}
-}
-
 static void do_slow_work(struct node *n)
 {
 	bool differs = false;
@@ -205,7 +202,6 @@ static void do_slow_work(struct node *n)
 	n->differs_since = differs ? n->differs_since ?: now_ms().ms : 0;
 	n->members->pools->may_differ = differs && now_ms().ms - n->differs_since >= DIFFER_MS;
 	hf_health_update_removed(n->health, n->members, has_flows, NULL, now_ms());
-	report_udp_ports(n);
 }
 
 /* Each turn runs when it is due, since one that is late would give probes more time. */

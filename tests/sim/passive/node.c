@@ -41,8 +41,7 @@ static double part_kept(uint32_t b, enum service s)
 {
 	const struct hf_penalty *p;
 
-	for (uint32_t n = hf_penalties_find(&penalties, hf_health_key(pool.name, b + 1), &p); n;
-	     n--, p++)
+	for (uint32_t n = hf_penalties_find(&penalties, usable[b].key, &p); n; n--, p++)
 		if (hf_penalty_is_active(p) && (p->is_pool_wide || p->finding.key.port == 80 + s))
 			return (double)p->share / HF_PENALTY_PARTS;
 	return usable[b].weight > 0;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* One machine: what lbnode does around its cores (lbnode/config/changes.c, health/setup.c), with
+/* One machine: what lbnode does around its cores (lbnode/config/changes.c, health/runner.c), with
  * files that a power cut or a full disk keeps from being written. */
 #include <stdlib.h>
 #include <string.h>

@@ -6,6 +6,7 @@
 
 #include "lbnode/discovery/discovery.h"
 #include "lbnode/discovery/resolver.h"
+#include "lbnode/discovery/source.h"
 #include "lbnode/persist/state_file.h"
 #include "lib/base/format.h"
 #include "lib/discovery/feed_status.h"
@@ -36,6 +37,15 @@ void *hf_state_load(const char *instance, const char *suffix, size_t *length)
 {
 	*length = stored ? strlen(stored) : 0;
 	return instance && suffix && stored ? strdup(stored) : NULL;
+}
+
+static int removals;
+
+void hf_state_remove(const char *instance, const char *suffix)
+{
+	assert_string_equal(instance, "test");
+	assert_non_null(strstr(suffix, "members-old"));
+	removals++;
 }
 
 static void put_file(const char *name, const char *text)
@@ -223,6 +233,23 @@ static void a_stored_list_belongs_to_its_source(void **state)
 	assert_members("a");
 }
 
+static void only_very_many_old_lists_of_removed_pools_are_deleted(void **state)
+{
+	const char *create = HF_FORMAT("cd %s && touch test.members-new && touch -d '8 days ago' "
+				       "test.members-web $(seq -f test.members-old%%g $1)",
+				       folder);
+
+	(void)state;
+	reload(LISTED);
+	assert_int_equal(system(HF_FORMAT("set 1000; %s", create)), 0);
+	hf_stored_lists_prune(in_force, folder, "test");
+	assert_int_equal(removals, 0);
+	assert_int_equal(system(HF_FORMAT("set 1100; %s", create)), 0);
+	hf_stored_lists_prune(in_force, folder, "test");
+	assert_int_equal(removals, 1100);
+	assert_int_equal(system(HF_FORMAT("rm %s/test.members-*", folder)), 0);
+}
+
 static void only_the_feed_confirms_its_file_after_a_start(void **state)
 {
 	(void)state;
@@ -311,6 +338,7 @@ int main(int argc, char **argv)
 		TEST(a_dead_name_server_is_a_failure_after_a_reload_too),
 		TEST(former_backends_stay_until_a_new_source_answers),
 		TEST(a_stored_list_belongs_to_its_source),
+		TEST(only_very_many_old_lists_of_removed_pools_are_deleted),
 		TEST(only_the_feed_confirms_its_file_after_a_start),
 		TEST(an_empty_source_keeps_its_last_members),
 		TEST(the_last_member_of_a_file_leaves_only_if_that_is_allowed),

@@ -100,7 +100,8 @@ static void a_command_that_hangs_shows_its_output_too(void **state)
 
 	(void)state;
 	read_pipe();
-	assert_string_equal(hf_probe_cancel(probe).output, "waiting");
+	assert_string_equal(hf_probe_read_progress(probe).output, "waiting");
+	hf_probe_cancel(probe);
 	uv_run(&loop, UV_RUN_DEFAULT);
 }
 
@@ -159,7 +160,7 @@ static int begin(void **state)
 	capng_get_caps_process();
 	capng_update(CAPNG_DROP, CAPNG_EFFECTIVE | CAPNG_PERMITTED, CAP_KILL);
 	uv_loop_init(&loop);
-	prober = hf_prober_new(&loop, NULL);
+	prober = hf_prober_new(&loop);
 	return capng_apply(CAPNG_SELECT_CAPS) || !mkdtemp(folder) ||
 	       strcmp(run("chmod 755 . && mkfifo -m 666 pipe second"), "good") != 0;
 }

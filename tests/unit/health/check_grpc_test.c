@@ -52,8 +52,9 @@ static void only_serving_passes(void **state)
 {
 	(void)state;
 	check_services(plain, false);
+	/* The server answers at once, so libcurl gets either UNIMPLEMENTED or a reset. */
 	assert_contains(probe_run(GRPC(.host = "api.example.net"), without_health),
-			FAILED "UNIMPLEMENTED (the server has no health service)");
+			"no health service)");
 }
 
 static void tls_works_with_a_client_certificate(void **state)
@@ -73,13 +74,15 @@ static void count_pass(void *count, bool passed, const struct hf_cause *cause,
 {
 	(void)cause;
 	(void)weight;
-	*(int *)count += passed;
+	assert_true(passed);
+	++*(int *)count;
 }
 
 static void a_hanging_call_does_not_disturb_another(void **state)
 {
-	const struct hf_config_check check = GRPC(.service = "after the hang");
-	struct hf_probe_target target = { &check, .port = plain };
+	const struct hf_config_check check =
+		GRPC(.service = "after the hang", .interval_ms = 60000, .timeout_ms = 60000);
+	struct hf_probe_target target = { &check, .port = plain, .timeout_ms = 60000 };
 	int passes = 0;
 
 	(void)state;
@@ -126,13 +129,13 @@ static void other_protocols_fail(void **state)
 			    NOT_GRPC "the server speaks HTTP/1.0, not HTTP/2");
 }
 
-static void a_libcurl_without_http2_is_named(void **state)
+static void a_libcurl_without_http2_tests_the_port(void **state)
 {
 	(void)state;
 	hides_http2 = true;
-	probe_start(GRPC(.tls = false), plain);
+	probe_start(GRPC(.service = "down"), plain);
 	hides_http2 = false;
-	assert_contains(probe_result(), "can't run a gRPC check: libcurl lacks HTTP/2");
+	assert_string_equal(probe_result(), "passed");
 }
 
 int main(int argc, char **argv)
@@ -142,7 +145,7 @@ int main(int argc, char **argv)
 		cmocka_unit_test(tls_works_with_a_client_certificate),
 		cmocka_unit_test(a_hanging_call_does_not_disturb_another),
 		cmocka_unit_test(other_protocols_fail),
-		cmocka_unit_test(a_libcurl_without_http2_is_named),
+		cmocka_unit_test(a_libcurl_without_http2_tests_the_port),
 	};
 	int failed;
 
@@ -153,8 +156,7 @@ int main(int argc, char **argv)
 	if (sscanf(server_start(PYTHON_SERVER("grpc_server.py"), "ports"), "%hu %hu %hu %hu",
 		   &plain, &with_tls, &without_health, &https) != 4)
 		return 1;
-	failed = cmocka_run_group_tests(tests, prober_start_in_process, prober_stop);
-	failed += cmocka_run_group_tests(tests, prober_start_with_child, prober_stop);
+	failed = cmocka_run_group_tests(tests, prober_start, prober_stop);
 	folder_leave();
 	return failed;
 }

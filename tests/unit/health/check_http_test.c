@@ -7,6 +7,7 @@
 #include <unistd.h>
 
 #include "lbnode/health/probes/probe.h"
+#include "lbnode/health/probes/prober_process.h"
 #include "tests/unit/unit.h"
 
 #define OK	"HTTP/1.1 200 OK\r\n"
@@ -38,14 +39,14 @@ static void run_until(int fd, short events)
 /* Returns when the request has arrived, which stays unread. */
 static void accept_check(const char *body, uint32_t timeout_ms)
 {
-	static struct hf_probe_target target = { .check = &check };
+	static struct hf_probe_target target = { .check = &check, .timeout_ms = 60000 };
 	struct sockaddr_in address = { AF_INET, .sin_addr = { htonl(INADDR_LOOPBACK) } };
 	const int listener = socket(AF_INET, SOCK_STREAM, 0);
 	socklen_t size = sizeof(address);
 
-	check = (struct hf_config_check){ HF_CONFIG_CHECK_HTTP, .body = body,
-					  .timeout_ms = timeout_ms, .status_min = 200,
-					  .status_max = 200 };
+	check = (struct hf_config_check){ HF_CONFIG_CHECK_HTTP,	    .body = body,
+					  .timeout_ms = timeout_ms, .interval_ms = timeout_ms,
+					  .status_min = 200,	    .status_max = 200 };
 	assert_false(bind(listener, (struct sockaddr *)&address, size) || listen(listener, 1) ||
 		     getsockname(listener, (struct sockaddr *)&address, &size));
 	hf_address_parse("127.0.0.1", &target.address);
@@ -133,7 +134,7 @@ static void must_read_page(const char *body, const char *status, int expected)
 	send_text("Content-Length: 500000\r\n\r\n");
 	assert_int_equal(send_page(500), 500);
 	assert_true(ends_politely());
-	assert_int_equal(result, expected);
+	assert_int_equal(await_result(), expected);
 }
 
 static void an_answer_is_read_to_its_end(void **state)
@@ -167,7 +168,7 @@ static int begin(void **state)
 {
 	(void)state;
 	uv_loop_init(&loop);
-	prober = hf_prober_new(&loop, NULL);
+	prober = hf_prober_new(&loop);
 	return !prober;
 }
 
@@ -179,7 +180,7 @@ static int end(void **state)
 	return uv_loop_close(&loop);
 }
 
-int main(void)
+int main(int argc, char **argv)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_complete_answer_counts_although_a_reset_follows),
@@ -188,5 +189,8 @@ int main(void)
 		cmocka_unit_test(an_endless_answer_passes_at_once_and_is_cut_off),
 	};
 
+	(void)argc;
+	if (strcmp(argv[0], HF_PROBER_NAME) == 0)
+		return hf_prober_main();
 	return cmocka_run_group_tests(tests, begin, end);
 }

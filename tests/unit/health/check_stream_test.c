@@ -1,10 +1,13 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* TCP checks with `send`, `expect` and `tls`: against Redis, an SMTP server, and a server that the
  * test plays step by step. */
+#include <linux/sockios.h>
 #include <netinet/tcp.h>
 #include <poll.h>
 #include <stdio.h>
+#include <stdlib.h>
 #include <string.h>
+#include <sys/ioctl.h>
 #include <unistd.h>
 
 #include "lbnode/health/probes/prober_process.h"
@@ -57,6 +60,20 @@ static int send_filler(int kilobytes)
 	return sent;
 }
 
+/* Waits until the check has read all that the server has sent. */
+static void await_reading(void)
+{
+	struct sockaddr_in own = { .sin_port = 0 };
+	int unacknowledged = 1;
+
+	getsockname(server, (struct sockaddr *)&own, &(socklen_t){ sizeof(own) });
+	do
+		probe_run_once();
+	while (ioctl(server, SIOCOUTQ, &unacknowledged) < 0 || unacknowledged ||
+	       system(HF_FORMAT("ss -Htn dst 127.0.0.1:%u | grep -q '^ESTAB *0 '",
+				ntohs(own.sin_port))));
+}
+
 static void an_answer_may_follow_a_banner_and_come_in_pieces(void **state)
 {
 	(void)state;
@@ -64,9 +81,9 @@ static void an_answer_may_follow_a_banner_and_come_in_pieces(void **state)
 	REPLY("hello\r\n");
 	must_receive("\0\xff?", 3);
 	REPLY("\0");
-	probe_await_output("\"hello\\r\\n\\x00\"");
+	await_reading();
 	REPLY("\x80o");
-	probe_await_output("\\x00\\x80o\"");
+	await_reading();
 	REPLY("k");
 	assert_string_equal(probe_result(), "passed");
 	close(server);
@@ -168,7 +185,9 @@ static void a_server_that_never_closes_is_left_after_the_timeout(void **state)
 
 static void must_get_wrong_answer(struct hf_config_check check, uint16_t port, const char *answer)
 {
+	exchange_timeout_ms = 500;
 	probe_start(check, port);
+	exchange_timeout_ms = 0;
 	probe_await_output(answer);
 	assert_contains(probe_time_out().output, answer);
 }
@@ -280,8 +299,7 @@ int main(int argc, char **argv)
 		return hf_prober_main();
 	folder_enter();
 	start_servers();
-	failed = cmocka_run_group_tests(tests, prober_start_in_process, prober_stop);
-	failed += cmocka_run_group_tests(tests, prober_start_with_child, prober_stop);
+	failed = cmocka_run_group_tests(tests, prober_start, prober_stop);
 	folder_leave();
 	return failed;
 }

@@ -19,7 +19,9 @@ enum server_condition servers[16];
 bool is_away[NODES], is_blocked[NODES];
 uint32_t lost_server[NODES];
 bool has_flows[16], has_lbhost[16];
-enum hf_udp_ports udp_ports[16];
+enum hf_port_state udp_ports[16];
+bool is_list_operators;
+enum hf_server_state server_states[NODES][16];
 uint32_t probes[16];
 
 static const uint64_t ids[NODES] = { 11, 12, 13, 14 };
@@ -124,6 +126,7 @@ static void make_members(struct node *n, bool keeps_removed)
 	assert_in_range(n->config->pool_count, 1, 4);
 	n->members = hf_all_members_new(n->config, lists, NULL);
 	n->members->pools[0].source.is_empty = n->is_source_empty;
+	n->members->pools[0].source.is_operators = is_list_operators;
 	if (former && keeps_removed)
 		assert_int_equal(hf_removed_inherit(n->members, former, now), 0);
 	assert_int_equal(hf_health_add_removed(n->health, n->members, now), 0);
@@ -142,16 +145,6 @@ static bool find_flows(void *context, const struct hf_config_pool *pool,
 static uint32_t count_in_pool(const struct node *n)
 {
 	return hf_pool_count_in_use(n->usable, hf_members_total(n->members->pools));
-}
-
-static void report_udp_ports(struct hf_health *h)
-{
-	for (uint32_t i = 0; i < hf_health_target_count(h); i++) {
-		const struct hf_health_target *t = hf_health_target(h, i);
-
-		if (t->member->is_removed)
-			hf_health_set_udp_ports(h, t->key, udp_ports[server_of(t->member)]);
-	}
 }
 
 static bool returns_probes(void *node, const struct hf_pool_member *member, bool is_expected)
@@ -196,10 +189,8 @@ static void run_node(int i)
 	if (compares_contacts && now.ms % 200 == 0)
 		update_contacts(i);
 	hf_health_tick(n->health, now);
-	if (now.ms % 1000 == 0) {
+	if (now.ms % 1000 == 0)
 		hf_health_update_removed(n->health, n->members, find_flows, NULL, now);
-		report_udp_ports(n->health);
-	}
 	if (now.ms % 100 == 0 && hf_health_has_unknown_removed(n->health, n->members, now))
 		make_members(n, true);
 	plan(n);
@@ -274,6 +265,14 @@ void node_return(int node)
 		}
 }
 
+static struct hf_server_view observe(void *node, const struct hf_health_target *t)
+{
+	const uint32_t server = server_of(t->member);
+
+	return (struct hf_server_view){ server_states[(struct node *)node - nodes][server],
+					udp_ports[server] };
+}
+
 static void create_health(int i)
 {
 	static const struct node_callbacks output = { start_probe, cancel_probe, post_notice,
@@ -307,8 +306,10 @@ void node_restart(int node)
 void cluster_start(const char *pools)
 {
 	now = HF_MS(1000);
+	observe_server = observe;
+	memset(server_states, 0, sizeof(server_states));
 	for (int i = 0; i < 16; i++)
-		udp_ports[i] = HF_UDP_PORTS_CLOSED;
+		udp_ports[i] = HF_PORT_CLOSED;
 	for (int i = 0; i < NODES; i++) {
 		nodes[i].outbox = hf_kv_store_new(1);
 		create_health(i);

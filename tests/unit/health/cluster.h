@@ -18,12 +18,14 @@ enum server_condition {
 };
 extern enum server_condition servers[16];
 extern bool has_flows[16];
-extern enum hf_udp_ports udp_ports[16]; /* as lbhost reports them; closed at the start */
-extern uint32_t probes[16];		/* of each server, so far */
-extern bool is_away[NODES];		/* it runs, but exchanges no notices */
-extern bool is_blocked[NODES];		/* its probes get no answer */
+extern enum hf_port_state udp_ports[16]; /* as lbhost reports them; closed at the start */
+extern uint32_t probes[16];		 /* of each server, so far */
+extern bool is_away[NODES];		 /* it runs, but exchanges no notices */
+extern bool is_blocked[NODES];		 /* its probes get no answer */
 extern bool has_lbhost[16];
-extern uint32_t lost_server[NODES]; /* the same for one server only; 0: none */
+extern bool is_list_operators;
+extern enum hf_server_state server_states[NODES][16]; /* as each node knows them */
+extern uint32_t lost_server[NODES];		      /* the same for one server only; 0: none */
 
 /* `pools` is YAML: the entries of that list. The first pool gets a service. */
 void cluster_start(const char *pools);

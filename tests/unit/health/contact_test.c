@@ -54,6 +54,18 @@ static void one_backend_that_admits_them_is_not_enough(void **state)
 	assert_int_equal(count_yielding_nodes(), NODES - 2);
 }
 
+static void answers_to_a_former_check_keep_no_node_out(void **state)
+{
+	(void)state;
+	cluster_start(POOL(CHECK));
+	cluster_run(10000);
+	cluster_reload(POOL(""));
+	node_restart(1);
+	cluster_compare_contacts(false);
+	cluster_run(10000);
+	assert_int_equal(count_yielding_nodes(), 0);
+}
+
 static void a_dead_backend_keeps_no_node_out(void **state)
 {
 	(void)state;
@@ -109,6 +121,7 @@ int main(void)
 	const struct CMUnitTest tests[] = {
 		TEST(new_nodes_do_not_outvote_a_working_one),
 		TEST(one_backend_that_admits_them_is_not_enough),
+		TEST(answers_to_a_former_check_keep_no_node_out),
 		TEST(a_dead_backend_keeps_no_node_out),
 		TEST(without_a_working_node_all_serve),
 		TEST(lbhost_is_evidence_in_a_pool_without_a_check),

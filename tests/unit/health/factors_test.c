@@ -15,7 +15,7 @@ static void publish(uint32_t factor, bool has_leader)
 	const struct hf_kv_access kv = hf_shared_access(shared_of(node_health(0)), cluster_now());
 
 	if (has_leader)
-		hf_factor_claim_pool(&kv, hf_factor_pool_key("web"), 2);
+		hf_factor_claim_pool(&kv, hf_name_key("web"), 2);
 	hf_factor_publish(&kv, hf_health_key("web", node_backend(0, "a")->member.identity), factor);
 	cluster_run(1000);
 }

@@ -16,11 +16,13 @@ static struct hf_cause gossip(struct hf_cause cause)
 	struct hf_kv_store *store = hf_kv_store_new(1);
 	const uint64_t checker = CHECKER;
 	struct hf_health_kv_buf buf;
+	struct hf_verdict verdict;
 
 	assert_true(hf_vote_build(&buf, store, MEMBER, CHECKER, false, &cause, HF_STAMP(100), 1));
 	hf_kv_put(store, &buf.entry);
-	assert_true(hf_verdict_build_from_votes(&buf, store, MEMBER, &checker, 1, false,
-						HF_STAMP(100)));
+	assert_true(
+		hf_verdict_from_votes(&verdict, store, MEMBER, &checker, 1, false, HF_STAMP(100)));
+	hf_verdict_build(&buf, MEMBER, &verdict, HF_STAMP(100));
 	hf_kv_put(store, &buf.entry);
 	cause = hf_verdict_read(store, MEMBER).cause;
 	hf_kv_store_free(store);
@@ -32,14 +34,13 @@ static void a_reworded_cause_keeps_its_code(void **state)
 	uint32_t code;
 
 	(void)state;
-	for (code = 0; hf_cause_code_is_valid(code); code++) {
+	for (code = 0; code < HF_CAUSE_CODES; code++) {
 		const struct hf_cause received =
 			gossip((struct hf_cause){ code, "no answer, say" });
 
 		assert_int_equal(received.code, code);
 		assert_string_equal(received.text, "no answer, say");
 	}
-	assert_true(code > HF_CAUSE_NOT_CHECKED);
 	assert_int_equal(gossip((struct hf_cause){ code, "of a later release" }).code,
 			 HF_CAUSE_OTHER);
 }

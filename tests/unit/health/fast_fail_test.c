@@ -54,14 +54,14 @@ static void run_for(int ms)
 /* Ends the next probe. `cause` NULL: it passes. */
 static void answer(const char *cause)
 {
-	while (!hf_health_target(health, 0)->probe_id)
+	while (!hf_health_target(health, 0)->probe.id)
 		run_for(10);
 	hf_health_on_probe_result(health, 0, !cause, cause_of(cause), now);
 }
 
 static bool is_up(void)
 {
-	return hf_health_is_locally_up(hf_health_target(health, 0));
+	return hf_rise_fall_is_up(&hf_health_target(health, 0)->check);
 }
 
 static void tell(enum hf_presence presence)
@@ -189,7 +189,7 @@ static void a_slow_service_on_a_living_host_gets_its_time(void **state)
 	is_accepted = true;
 	tell(HF_PRESENCE_DEAD);
 	run_for(1900);
-	assert_int_equal(hf_health_counters(health)->failures, 0);
+	assert_int_equal(hf_health_summary(health)->failures, 0);
 }
 
 static void one_refusal_is_enough_where_a_node_has_left(void **state)

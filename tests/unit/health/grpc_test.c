@@ -73,8 +73,11 @@ static void malformed_bodies_fail(void **state)
 static void serving_needs_a_successful_call(void **state)
 {
 	(void)state;
-	MUST_GIVE(HEADER, SERVING, NOT_GRPC "it has no grpc-status");
+	MUST_GIVE(HEADER, "", NOT_GRPC "it has no grpc-status");
+	MUST_GIVE(HEADER, SERVING, "passed"); /* libcurl has lost the trailers */
 	MUST_GIVE(HEADER "grpc-status: 13\r\n", SERVING, FAILED "INTERNAL");
+	MUST_GIVE(HEADER "grpc-status: 12\r\n", "",
+		  FAILED "UNIMPLEMENTED (the server has no health service)");
 	MUST_GIVE(HEADER "grpc-status: 17\r\n", SERVING, FAILED "17");
 	MUST_GIVE("HTTP/2 503 \r\n", "", NOT_GRPC "it has the HTTP status 503");
 	MUST_GIVE("HTTP/2 200 \r\ncontent-type: text/html\r\n", "<p>",

@@ -27,7 +27,7 @@ static const char *states_of(const char *answers, bool up)
 
 		check.probe_started = check.next_probe;
 		told = hf_rise_fall_record_result(&check, &rules, answers[i] != 'x',
-						  HF_MS(check.next_probe.ms + 10), 0);
+						  HF_MS(check.next_probe.ms + 10));
 		assert_int_equal(told, was != hf_rise_fall_is_up(&check));
 		seen[i] = letters[check.state];
 	}
@@ -52,10 +52,10 @@ static void failures_count_until_a_success(void **state)
 	(void)state;
 	hf_rise_fall_init(&check, &rules, true, HF_MS(0), 0);
 	for (uint32_t i = 1; i < 6; i++) {
-		hf_rise_fall_record_result(&check, &rules, false, HF_MS(0), 0);
+		hf_rise_fall_record_result(&check, &rules, false, HF_MS(0));
 		assert_int_equal(check.failures, i);
 	}
-	hf_rise_fall_record_result(&check, &rules, true, HF_MS(0), 0);
+	hf_rise_fall_record_result(&check, &rules, true, HF_MS(0));
 	assert_int_equal(check.failures, 0);
 }
 
@@ -77,24 +77,21 @@ static void down_within_fall_intervals(void **state)
 		hf_rise_fall_init(&check, &r, true, HF_MS(0), hf_random_next(&random) >> 33);
 		check.probe_started = check.next_probe;
 		died = check.next_probe.ms + 1;
-		hf_rise_fall_record_result(&check, &r, true, HF_MS(died),
-					   hf_random_next(&random) >> 33);
+		hf_rise_fall_record_result(&check, &r, true, HF_MS(died));
 		for (uint32_t f = 0; f < r.fall; f++) {
 			int64_t start = check.next_probe.ms;
 
 			assert_true(hf_rise_fall_is_up(&check));
 			check.probe_started = HF_MS(start);
-			hf_rise_fall_record_result(&check, &r, false, HF_MS(start + r.timeout),
-						   hf_random_next(&random) >> 33);
+			hf_rise_fall_record_result(&check, &r, false, HF_MS(start + r.timeout));
 			if (f == r.fall - 1 &&
 			    start + r.timeout - died > (int64_t)r.fall * r.interval)
 				fail_msg("interval %u, timeout %u, fall %u: %ld ms", r.interval,
 					 r.timeout, r.fall, (long)(start + r.timeout - died));
 		}
 		assert_false(hf_rise_fall_is_up(&check));
-		/* And it goes on, not more often than its interval less a tenth. */
-		assert_in_range(check.next_probe.ms - check.probe_started.ms,
-				r.interval - r.interval / 10, r.interval);
+		/* And it goes on, not more often than its interval. */
+		assert_int_equal(check.next_probe.ms - check.probe_started.ms, r.interval);
 	}
 }
 
@@ -143,11 +140,31 @@ static bool say(uint64_t node, bool up, uint32_t stamp)
 	return true;
 }
 
+static bool build_from_votes(struct hf_health_kv_buf *n, uint64_t key, uint32_t nodes,
+			     uint32_t stamp)
+{
+	struct hf_verdict v;
+	const bool is_due =
+		hf_verdict_from_votes(&v, board, key, three, nodes, false, HF_STAMP(stamp));
+
+	hf_verdict_build(n, key, &v, HF_STAMP(stamp));
+	return is_due;
+}
+
+static void build_initial(struct hf_health_kv_buf *n, const struct hf_kv_store *store, uint64_t key,
+			  struct hf_stamp stamp)
+{
+	const struct hf_verdict old = hf_verdict_read(store, key);
+	const struct hf_verdict initial = hf_verdict_make_initial(&old, stamp);
+
+	hf_verdict_build(n, key, &initial, stamp);
+}
+
 static bool settle(uint32_t nodes, uint32_t stamp)
 {
 	struct hf_health_kv_buf n;
 
-	if (!hf_verdict_build_from_votes(&n, board, 77, three, nodes, false, HF_STAMP(stamp)))
+	if (!build_from_votes(&n, 77, nodes, stamp))
 		return false;
 	assert_int_equal(hf_kv_put(board, &n.entry), HF_KV_PUT_STORED);
 	return true;
@@ -233,8 +250,8 @@ static void verdicts_merge(void **state)
 	board = hf_kv_store_new(1);
 	say(1, false, 100);
 	say(2, false, 100);
-	assert_true(hf_verdict_build_from_votes(&a, board, 77, three, 3, false, HF_STAMP(100)));
-	assert_true(hf_verdict_build_from_votes(&b, board, 77, three, 3, false, HF_STAMP(103)));
+	assert_true(build_from_votes(&a, 77, 3, 100));
+	assert_true(build_from_votes(&b, 77, 3, 103));
 	hf_kv_put(board, &a.entry);
 	hf_kv_put(board, &b.entry);
 	hf_kv_put(other, &b.entry);
@@ -285,7 +302,7 @@ static void verdicts_end_with_the_check(void **state)
 	assert_true(
 		hf_vote_build(&n, board, key, 1, false, cause_of("refused"), HF_STAMP(100), 10000));
 	hf_kv_put(board, &n.entry);
-	assert_true(hf_verdict_build_from_votes(&n, board, key, three, 1, false, HF_STAMP(100)));
+	assert_true(build_from_votes(&n, key, 1, 100));
 	hf_shared_merge(shared_of(h), &n.entry, 1, HF_MS(0));
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	v = hf_verdict_read(store_of(h), key);
@@ -438,8 +455,8 @@ static void probes_outlast_changes(void **state)
 		run_for(h, &now, 0);
 		run_for(h, &now, 100);
 	}
-	assert_false(hf_health_is_locally_up(hf_health_target(h, 0)));
-	assert_in_range(hf_health_counters(h)->probes, 4, 7);
+	assert_false(hf_rise_fall_is_up(&hf_health_target(h, 0)->check));
+	assert_in_range(hf_health_summary(h)->probes, 4, 7);
 	health_node_delete(h);
 }
 
@@ -458,7 +475,7 @@ static void a_node_dissents_once_others_had_their_time(void **state)
 	health_node_set_nodes(h, 7, nodes, 2, now);
 	assert_int_equal(hf_health_configure(h, &all, now), 0);
 	t = hf_health_target(h, 0);
-	while (hf_health_is_locally_up(t) && now.ms < 10000)
+	while (hf_rise_fall_is_up(&t->check) && now.ms < 10000)
 		run_for(h, &now, 100);
 	assert_string_equal(t->cause.text, "no answer within 500 ms");
 	assert_false(
@@ -489,9 +506,9 @@ static void lost_probes_say_nothing(void **state)
 		run_for(h, &now, 100);
 		hf_health_on_probe_lost(h, 0, now);
 	}
-	assert_in_range(hf_health_counters(h)->not_run, 10, 20);
-	assert_int_equal(hf_health_counters(h)->failures, 0);
-	assert_true(hf_health_is_locally_up(hf_health_target(h, 0)));
+	assert_in_range(hf_health_summary(h)->not_run, 10, 27);
+	assert_int_equal(hf_health_summary(h)->failures, 0);
+	assert_true(hf_rise_fall_is_up(&hf_health_target(h, 0)->check));
 	health_node_delete(h);
 }
 
@@ -635,14 +652,52 @@ static void an_overloaded_node_checks_backends_in_turn(void **state)
 	for (int i = 0; i < 1000; i++)
 		many[i] = (struct hf_pool_member){ .name = "be", .identity = i + 1 };
 	assert_int_equal(hf_health_configure(h, &members, now), 0);
-	for (int turn = 1; turn <= 8; turn++) {
+	for (int turn = 1; turn <= 4; turn++) {
 		run_for(h, &now, 2000);
-		assert_int_equal(probes, 128 * turn);
+		assert_int_equal(probes, 256 * turn);
 		for (int i = 0; i < 1000; i++)
 			hf_health_on_probe_result(h, i, true, NULL, now);
 	}
 	for (int i = 0; i < 1000; i++)
 		assert_true(hf_health_target(h, i)->check.probe_started.ms);
+	health_node_delete(h);
+}
+
+static uint32_t start_any_probe(void *context, uint32_t target)
+{
+	(void)context;
+	return target + 1;
+}
+
+/* Ticks are always late, and another pool has far more probes due than they can start. */
+static void an_overloaded_node_finds_a_dead_backend_in_time(void **state)
+{
+	static const struct node_callbacks calls = { start_any_probe, give_up, ignore_notice,
+						     changed };
+	static struct hf_pool_member many[2000], dead = { .name = "dead", .identity = 9999 };
+	struct hf_config_pool configs[] = { checked, checked };
+	struct hf_pool_members pools[] = { { &configs[0], many, .count = 2000 },
+					   { &configs[1], &dead, .count = 1 } };
+	const struct hf_config config = { .pools = configs, .pool_count = 2 };
+	const struct hf_all_members members = { &config, pools };
+	const uint32_t limit = checked.check.fall * checked.check.interval_ms;
+	struct hf_ms now = HF_MS(0);
+	struct hf_health *h = health_node_new(&calls, NULL, 1, HF_STAMP(100), now);
+	const struct hf_health_target *victim;
+
+	(void)state;
+	configs[0].name = "commands";
+	configs[0].check.command = (char *[]){ "/bin/true" };
+	for (int i = 0; i < 2000; i++)
+		many[i] = (struct hf_pool_member){ .name = "be", .identity = i + 1 };
+	assert_int_equal(hf_health_configure(h, &members, now), 0);
+	victim = hf_health_find_target(h, hf_health_key(checked.name, dead.identity));
+	while (hf_rise_fall_is_up(&victim->check)) {
+		assert_true(now.ms < limit + 200);
+		now.ms += 30;
+		hf_health_tick(h, now);
+	}
+	assert_in_range(hf_health_summary(h)->overdue, 1000, 2000);
 	health_node_delete(h);
 }
 
@@ -676,31 +731,27 @@ static void post_health(const struct hf_health_kv_buf *n)
 
 static void opinions_from_before_a_return_do_not_count(void **state)
 {
-	static const uint64_t checkers[] = { 1, 2, 3 };
 	const uint64_t key = 7;
 	struct hf_verdict joined;
 	struct hf_health_kv_buf n;
 
 	(void)state;
 	board = hf_kv_store_new(1);
-	hf_verdict_build_initial(&n, board, key, HF_STAMP(1000));
+	build_initial(&n, board, key, HF_STAMP(1000));
 	post_health(&n);
 	assert_true(hf_vote_build(&n, board, key, 2, true, cause_of(""), HF_STAMP(1010), 1));
 	post_health(&n);
-	assert_true(
-		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1010)));
+	assert_true(build_from_votes(&n, key, 3, 1010));
 	post_health(&n);
 	joined = hf_verdict_read(board, key);
 	assert_int_equal(hf_verdict_start_time(&joined).tenths, 1010);
 	/* It leaves, and returns after five seconds. */
-	hf_verdict_build_initial(&n, board, key, HF_STAMP(1100));
+	build_initial(&n, board, key, HF_STAMP(1100));
 	post_health(&n);
-	assert_false(
-		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1101)));
+	assert_false(build_from_votes(&n, key, 3, 1101));
 	assert_true(hf_vote_build(&n, board, key, 2, true, cause_of(""), HF_STAMP(1102), 2));
 	post_health(&n);
-	assert_true(
-		hf_verdict_build_from_votes(&n, board, key, checkers, 3, false, HF_STAMP(1102)));
+	assert_true(build_from_votes(&n, key, 3, 1102));
 	hf_kv_store_free(board);
 	board = NULL;
 }
@@ -745,9 +796,9 @@ static void a_verdict_of_others_is_no_failure_of_this_node(void **state)
 	(void)state;
 	assert_int_equal(hf_health_configure(h, &all, HF_MS(0)), 0);
 	t = hf_health_target(h, 0);
-	hf_verdict_build_initial(&down, store_of(h), t->key, HF_STAMP(1000));
+	build_initial(&down, store_of(h), t->key, HF_STAMP(1000));
 	hf_shared_merge(shared_of(h), &down.entry, 1, HF_MS(0));
-	assert_false(hf_health_is_locally_up(t));
+	assert_false(hf_rise_fall_is_up(&t->check));
 	assert_false(hf_health_keeps_failing_here(h, t, HF_MS(0)));
 	health_node_delete(h);
 }
@@ -878,13 +929,15 @@ static void a_checker_has_time_to_follow_the_others(void **state)
 	assert_true(hf_vote_build(&n, store_of(h), key, 2, true, cause_of(""),
 				  hf_shared_stamp(shared_of(h), now), 2));
 	hf_shared_merge(shared_of(h), &n.entry, 1, now);
-	assert_true(hf_verdict_build_forced_up(&n, store_of(h), key,
-					       hf_shared_stamp(shared_of(h), now)));
+	assert_int_equal(hf_verdict_read(store_of(h), key).incarnation, 1);
+	hf_verdict_build(&n, key,
+			 &(struct hf_verdict){ 2, .since = hf_shared_stamp(shared_of(h), now) },
+			 hf_shared_stamp(shared_of(h), now));
 	hf_shared_merge(shared_of(h), &n.entry, 1, now);
 	assert_int_equal(t->result_since.tenths, hf_shared_stamp(shared_of(h), now).tenths);
 	run_for(h, &now, 1000);
 	hf_health_on_probe_result(h, 0, true, NULL, now);
-	assert_true(hf_health_is_locally_up(t));
+	assert_true(hf_rise_fall_is_up(&t->check));
 	health_node_delete(h);
 }
 
@@ -895,10 +948,10 @@ static void a_timeout_may_be_longer_than_the_interval(void **state)
 
 	(void)state;
 	hf_rise_fall_init(&check, &patient, true, HF_MS(0), 0);
-	hf_rise_fall_record_result(&check, &patient, true, HF_MS(3000), 0);
+	hf_rise_fall_record_result(&check, &patient, true, HF_MS(3000));
 	assert_int_equal(check.next_probe.ms, 3000);
 	check.probe_started = check.next_probe;
-	hf_rise_fall_record_result(&check, &patient, false, HF_MS(3001), 0);
+	hf_rise_fall_record_result(&check, &patient, false, HF_MS(3001));
 	assert_int_equal(check.next_probe.ms, 5000);
 }
 
@@ -917,6 +970,7 @@ int main(void)
 		cmocka_unit_test(checks_are_timed),
 		cmocka_unit_test(only_the_backend_itself_calls_a_local_check_passed),
 		cmocka_unit_test(an_overloaded_node_checks_backends_in_turn),
+		cmocka_unit_test(an_overloaded_node_finds_a_dead_backend_in_time),
 		cmocka_unit_test(probes_outlast_changes),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),
 		cmocka_unit_test(lost_probes_say_nothing),

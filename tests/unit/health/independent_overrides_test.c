@@ -2,6 +2,7 @@
 /* A disable, a weight and each drain lie side by side, and end one by one. */
 #include <stdio.h>
 
+#include "lbnode/health/core/internal.h"
 #include "lib/base/format.h"
 #include "tests/health_node.h"
 #include "tests/unit/health/cluster.h"
@@ -50,6 +51,7 @@ static void each_command_of_a_partition_stays_in_force(void **state)
 	node_end_override(1, "web/a", disable);
 	assert_int_equal(node_backend(2, "a")->state, HF_USABLE_DRAINED);
 	set_hold(1, "web/a", "", HF_OVERRIDE_NONE);
+	cluster_run(100);
 	assert_int_equal(node_backend(2, "a")->weight, 7);
 }
 
@@ -82,6 +84,7 @@ static void holds_from_both_sides_of_a_partition_end_one_by_one(void **state)
 	set_hold(1, "web/a", "deploy", HF_OVERRIDE_NONE);
 	assert_int_equal(count_serving_nodes("a"), 0);
 	set_hold(1, "+/a", "backup", HF_OVERRIDE_NONE);
+	cluster_run(100);
 	assert_int_equal(count_serving_nodes("a"), NODES);
 }
 
@@ -137,6 +140,52 @@ static void only_a_great_many_ended_holds_are_forgotten(void **state)
 	assert_int_equal(count_tombstones(5000), 0);
 }
 
+/* An autoscaler drains each server before it removes it. */
+static void only_overrides_of_servers_that_no_node_has_are_forgotten(void **state)
+{
+	struct hf_ms now;
+
+	(void)state;
+	cluster_start(POOL);
+	is_away[0] = true;
+	set_hold(0, "web/a", "repair", HF_OVERRIDE_DRAIN);
+	set_hold(0, "+/b", "repair", HF_OVERRIDE_DRAIN);
+	for (uint32_t i = 0; i < 5000; i++)
+		node_override(0, HF_FORMAT("web/i-%u", i),
+			      (struct hf_override){ .action = 1 + i % 3, .weight = 1 });
+	now = cluster_now();
+	for (int day = 0; day < 12; day++, now.ms += DAY * 100LL)
+		hf_health_tick(node_health(0), now);
+	assert_int_equal(hf_kv_count(store_of(node_health(0))), 2);
+	assert_int_equal(override_of(node_health(0), "web", "a").action, HF_OVERRIDE_DRAIN);
+	assert_int_equal(override_of(node_health(0), "web", "b").action, HF_OVERRIDE_DRAIN);
+}
+
+/* Another node, which lacks the backend, has begun to forget its drain. */
+static void a_node_that_has_the_backend_objects(void **state)
+{
+	struct hf_override_parts parts;
+	struct hf_override drain;
+	struct hf_ms now;
+
+	(void)state;
+	cluster_start(POOL);
+	is_away[0] = true;
+	set_hold(0, "web/a", "repair", HF_OVERRIDE_DRAIN);
+	drain = override_of(node_health(0), "web", "a");
+	hf_override_read_parts(store_of(node_health(0)), &drain, &parts);
+	parts.decision.forget_at.tenths = 1;
+	now = cluster_now();
+	hf_overrides_publish(node_health(0), &parts,
+			     hf_override_find_entry(store_of(node_health(0)), &drain), 7, now);
+	assert_int_equal(override_of(node_health(0), "web", "a").forget_at.tenths, 1);
+	for (int day = 0; day < 2; day++, now.ms += DAY * 100LL)
+		hf_health_tick(node_health(0), now);
+	drain = override_of(node_health(0), "web", "a");
+	assert_int_equal(drain.action, HF_OVERRIDE_DRAIN);
+	assert_int_equal(drain.forget_at.tenths, 0);
+}
+
 #define TEST(name) cmocka_unit_test_teardown(name, cluster_stop)
 
 int main(void)
@@ -145,6 +194,8 @@ int main(void)
 		TEST(a_hold_leaves_a_weight_and_a_disable_as_they_are),
 		TEST(each_command_of_a_partition_stays_in_force),
 		TEST(another_author_does_not_shorten_a_drain),
+		TEST(only_overrides_of_servers_that_no_node_has_are_forgotten),
+		TEST(a_node_that_has_the_backend_objects),
 		TEST(holds_from_both_sides_of_a_partition_end_one_by_one),
 		TEST(a_repeated_hold_gives_flows_no_more_time),
 		TEST(a_hold_with_a_time_ends_by_itself),

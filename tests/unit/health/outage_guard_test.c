@@ -79,6 +79,21 @@ static void a_primary_can_be_fenced_and_an_unused_pool_emptied(void **state)
 	assert_false(is_refused("unused/a", drain));
 }
 
+static void a_backup_does_not_replace_a_server_that_lacks_one_port(void **state)
+{
+	Holdfast__ProbeFailure failure = { .pool = "web", .name = "b", .is_partial = true };
+
+	(void)state;
+	cluster_start("{name: web, backends: [{name: a, address: 10.0.0.1}, "
+		      "{name: b, address: 10.0.0.2}, {name: c, address: 10.0.0.3, backup: true}]}");
+	evidence.failures = &(Holdfast__ProbeFailure *){ &failure };
+	evidence.n_failures = 1;
+	assert_true(is_refused("web/a", drain));
+	failure.is_total = true;
+	assert_false(is_refused("web/a", drain));
+	evidence.n_failures = 0;
+}
+
 static void probes_count_in_a_pool_without_a_check(void **state)
 {
 	Holdfast__ProbeFailure failure = { .pool = "web", .name = "b", .is_partial = true };
@@ -129,6 +144,7 @@ int main(void)
 		TEST(a_lone_node_relies_on_no_server_that_it_finds_down),
 		TEST(a_server_counts_again_once_its_new_check_has_passed),
 		TEST(a_primary_can_be_fenced_and_an_unused_pool_emptied),
+		TEST(a_backup_does_not_replace_a_server_that_lacks_one_port),
 		TEST(probes_count_in_a_pool_without_a_check),
 		TEST(a_node_takes_its_backend_out_and_needs_a_successor),
 	};

@@ -5,7 +5,6 @@
 #include <string.h>
 
 #include "lbnode/health/core/health.h"
-#include "proto/override.pb-c.h"
 #include "tests/health_node.h"
 #include "tests/unit/unit.h"
 
@@ -134,25 +133,19 @@ static void the_later_one_counts_whatever_the_clock_says(void **state)
 	unset(b, "+/be1", drain);
 	assert_both_have(HF_OVERRIDE_WEIGHT); /* that of one pool alone was not taken back */
 	assert_int_equal(action_in(a, "dns"), HF_OVERRIDE_NONE);
-	assert_int_equal(hf_health_last_conflict(a)->count + hf_health_last_conflict(b)->count, 0);
+	assert_int_equal(
+		hf_health_summary(a)->conflict.count + hf_health_summary(b)->conflict.count, 0);
 }
 
-static void a_reason_in_any_language_has_an_ascii_form(void **state)
+static void a_reason_may_be_in_any_language(void **state)
 {
 	const struct hf_override o = { HF_OVERRIDE_DRAIN, .author = "保守", .reason = "für März" };
-	const struct hf_kv_entry *n;
-	Holdfast__Override *body;
 
 	(void)state;
 	set(a, "web/be1", o, 0);
 	assert_both_have(HF_OVERRIDE_DRAIN);
 	assert_string_equal(override_of(b, "web", "be1").author, o.author);
 	assert_string_equal(override_of(b, "web", "be1").reason, o.reason);
-	n = hf_kv_next(store_of(b), &(uint64_t){ 0 });
-	body = holdfast__override__unpack(NULL, n->body_length, n->body);
-	assert_string_equal(body->author, "??");
-	assert_string_equal(body->reason, "f?r M?rz");
-	holdfast__override__free_unpacked(body, NULL);
 }
 
 static void the_longest_texts_fit_beside_an_automatic_drain(void **state)
@@ -243,25 +236,24 @@ static void one_that_has_lost_is_reported(void **state)
 	pass(1);
 	unset(b, "web/be1", drain);
 	assert_both_have(HF_OVERRIDE_NONE);
-	assert_int_equal(hf_health_last_conflict(a)->lost.action, HF_OVERRIDE_DRAIN);
-	assert_int_equal(hf_health_last_conflict(b)->count, 0);
+	assert_int_equal(hf_health_summary(a)->conflict.lost.action, HF_OVERRIDE_DRAIN);
+	assert_int_equal(hf_health_summary(b)->conflict.count, 0);
 }
 
 /* Who drains a backend must not be told that it is drained if no node will hear of it. */
 static void none_is_lost_on_a_full_board(void **state)
 {
 	struct hf_override o = drain;
-	uint32_t taken = 0;
-	int err = 0;
+	uint8_t key[5] = { HF_KV_DRAIN_OVERRIDE };
+	const struct hf_kv_entry filler = { key, .key_length = sizeof(key),
+					    .author = hf_shared_self_id(shared_of(a)) };
 
 	(void)state;
-	while (taken <= HF_KV_ENTRIES_MAX && !err) {
-		snprintf(o.target, sizeof(o.target), "web/be%u", taken);
-		err = hf_health_set_override(a, &o, now);
-		taken += !err;
-	}
-	assert_int_equal(err, -ENOSPC);
-	assert_int_equal(posts, taken);
+	for (uint32_t i = 1; hf_shared_put(shared_of(a), &filler) == HF_KV_PUT_STORED; i++)
+		memcpy(key + 1, &i, sizeof(i));
+	snprintf(o.target, sizeof(o.target), "web/be1");
+	assert_int_equal(hf_health_set_override(a, &o, now), -ENOSPC);
+	assert_int_equal(posts, 0);
 }
 
 static void bad_ones_are_refused(void **state)
@@ -290,7 +282,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		TEST(the_later_one_counts_whatever_the_clock_says),
-		TEST(a_reason_in_any_language_has_an_ascii_form),
+		TEST(a_reason_may_be_in_any_language),
 		TEST(the_longest_texts_fit_beside_an_automatic_drain),
 		TEST(one_that_expires_leaves_a_tombstone),
 		TEST(an_automatic_drain_only_hides_a_decision),

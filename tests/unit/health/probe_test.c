@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Each kind of probe against a server in the same loop that answers as it is told; once with all in
- * this process, and once as lbnode does it, with another one that reads the answers. */
+/* Each kind of probe against a server in the same loop that answers as it is told. */
 #include <arpa/inet.h>
 #include <arpa/nameser.h>
 #include <curl/curl.h>
+#include <glob.h>
 #include <netinet/in.h>
 #include <poll.h>
 #include <signal.h>
@@ -17,13 +17,13 @@
 #include "lbnode/health/probes/probe.h"
 #include "lbnode/health/probes/probe_tls.h"
 #include "lbnode/health/probes/prober_process.h"
+#include "lbnode/health/probes/tls_sessions.h"
 #include "lbnode/migration/core/cause_texts.h"
 #include "lib/base/format.h"
 #include "lib/base/time.h"
 #include "tests/unit/unit.h"
 
 static uv_loop_t loop;
-static const char *program; /* of that other process */
 static struct hf_prober *prober;
 static const char *answer; /* what the server says; NULL: nothing */
 static uint16_t port;
@@ -174,7 +174,7 @@ static int begin(void **state)
 		return -1;
 	uv_poll_init(&loop, &datagrams, datagram_fd);
 	uv_poll_start(&datagrams, UV_READABLE, on_datagram);
-	prober = hf_prober_new(&loop, program);
+	prober = hf_prober_new(&loop);
 	return prober ? 0 : -1;
 }
 
@@ -212,15 +212,18 @@ static void on_time(uv_timer_t *timer)
 /* Runs a probe until it is answered, or, with `patience`, for so many ms; then it is given up. */
 static void look(const struct hf_config_check *check, uint16_t at, int patience)
 {
-	struct hf_probe_target target = { .check = check,
+	struct hf_config_check timed = *check;
+	struct hf_probe_target target = { .check = &timed,
 					  .pool = "web",
 					  .backend = "be1",
 					  .port = at,
-					  .certificate = certificate };
+					  .certificate = certificate,
+					  .timeout_ms = 10000 };
 	struct hf_probe *probe;
 	bool late = false;
 	uv_timer_t timer;
 
+	timed.interval_ms = timed.timeout_ms = target.timeout_ms;
 	hf_address_parse("127.0.0.1", &target.address);
 	memset(&heard, 0, sizeof(heard));
 	uv_timer_init(&loop, &timer);
@@ -386,15 +389,17 @@ static void weights_in_headers(void **state)
 			 -1);
 }
 
-static bool passes_with_tls(const char *server_options)
+/* Checks once for each word, which the server's page about the connection must have. */
+static bool finds_with_tls(const char *server_options, const char *const *words, int count)
 {
-	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTPS,
-					       .status_min = 200,
-					       .status_max = 399 };
+	struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTPS,
+					 .status_min = 200,
+					 .status_max = 399 };
 	FILE *out = popen(
-		HF_FORMAT("timeout 10 openssl s_server -www -naccept 1 -accept 127.0.0.1:0 %s",
-			  server_options),
+		HF_FORMAT("timeout 10 openssl s_server -www -naccept %d -accept 127.0.0.1:0 %s",
+			  count, server_options),
 		"r");
+	bool passed = true;
 	unsigned int at = 0;
 	char line[256];
 
@@ -402,11 +407,44 @@ static bool passes_with_tls(const char *server_options)
 	while (!at && fgets(line, sizeof(line), out))
 		sscanf(line, "ACCEPT 127.0.0.1:%u", &at);
 	assert_int_not_equal(at, 0);
-	look(&check, at, 0);
+	for (int i = 0; i < count; i++) {
+		check.body = words[i];
+		look(&check, at, 0);
+		passed &= heard.good;
+	}
 	while (!poll(&(struct pollfd){ .fd = fileno(out) }, 1, 1))
 		uv_run(&loop, UV_RUN_NOWAIT);
 	pclose(out);
-	return heard.good;
+	return passed;
+}
+
+static bool passes_with_tls(const char *server_options)
+{
+	return finds_with_tls(server_options, (const char *[]){ NULL }, 1);
+}
+
+static void https_resumes_its_session(void **state)
+{
+	static const char *const words[] = { "New, ", "Reused, ", "Reused, " };
+
+	(void)state;
+	assert_true(finds_with_tls("-key ca.key -cert ca", words, 3));
+	assert_true(finds_with_tls("-tls1_2 -key ca.key -cert ca", words, 3));
+}
+
+static void tls_sessions_expire(void **state)
+{
+	static struct hf_tls_sessions sessions;
+	struct hf_tls_session *session = hf_tls_sessions_remove(&sessions, 1, HF_MS(0));
+
+	(void)state;
+	hf_tls_sessions_keep(&sessions, session);
+	session = hf_tls_sessions_remove(&sessions, 1, HF_MS(HF_TLS_SESSION_MS / 2));
+	assert_true(session->expires.ms <= HF_TLS_SESSION_MS);
+	hf_tls_sessions_keep(&sessions, session);
+	session = hf_tls_sessions_remove(&sessions, 1, session->expires);
+	assert_true(session->expires.ms > HF_TLS_SESSION_MS);
+	hf_tls_sessions_keep(&sessions, session);
 }
 
 /* Its clients are served, too. */
@@ -524,7 +562,7 @@ static void lose_process(void)
 
 	hf_address_parse("127.0.0.1", &target.address);
 	memset(&heard, 0, sizeof(heard));
-	answer = NULL;
+	answer = "pong";
 	assert_non_null(hf_probe_start(prober, &target, hear, NULL));
 	kill(read_child(), SIGKILL);
 	while (!heard.told)
@@ -533,7 +571,8 @@ static void lose_process(void)
 	assert_false(heard.good);
 	assert_string_equal(heard.cause, "");
 	/* It is not started again at once. */
-	assert_null(hf_probe_start(prober, &target, hear, NULL));
+	look(&check, port, 0);
+	assert_false(heard.good);
 }
 
 static void the_process_comes_back(void **state)
@@ -549,44 +588,100 @@ static void the_process_comes_back(void **state)
 	is_good(&check, "pong");
 }
 
-static void note_settled(void *context)
-{
-	assert_true(heard.told);
-	*(bool *)context = true;
-}
-
-/* An answer that has arrived is reported before silence may be judged. */
-static void answers_come_before_the_turn(void **state)
+/* A probe whose answer has arrived must not time out, however long this node takes to read it. */
+static void an_unread_answer_delays_the_timeout(void **state)
 {
 	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_UDP, .send = "ping" };
-	struct hf_probe_target target = {
-		.check = &check, .pool = "web", .backend = "be1", .port = port
-	};
-	bool settled = false;
+	struct hf_probe_target target = { .check = &check, .port = port, .timeout_ms = 1 };
+	struct hf_probe *probe;
 
 	(void)state;
 	is_good(&check, "pong");
 	hf_address_parse("127.0.0.1", &target.address);
 	memset(&heard, 0, sizeof(heard));
-	answer = "pong";
-	assert_non_null(hf_probe_start(prober, &target, hear, NULL));
+	probe = hf_probe_start(prober, &target, hear, NULL);
+	assert_false(hf_probe_read_progress(probe).is_delayed);
 	sleeper = read_child();
 	while (!is_stopped)
 		uv_run(&loop, UV_RUN_ONCE);
-	assert_false(heard.told);
-	hf_prober_flush(prober, note_settled, &settled);
+	for (int i = 0; i < 3; i++, uv_run(&loop, UV_RUN_NOWAIT))
+		assert_true(hf_probe_read_progress(probe).is_delayed);
 	kill(sleeper, SIGCONT);
 	sleeper = 0;
-	while (!settled)
+	while (!heard.told)
 		uv_run(&loop, UV_RUN_ONCE);
+	assert_true(heard.good);
+}
+
+static void a_silent_server_times_out_in_the_process(void **state)
+{
+	const struct hf_config_check check = { .type = HF_CONFIG_CHECK_HTTP };
+	struct hf_probe_target target = { .check = &check, .port = port, .timeout_ms = 50 };
+	const struct hf_ms start = hf_now();
+	struct hf_probe *probe;
+
+	(void)state;
+	hf_address_parse("127.0.0.1", &target.address);
+	answer = NULL;
+	probe = hf_probe_start(prober, &target, hear, NULL);
+	do
+		uv_run(&loop, UV_RUN_ONCE);
+	while (hf_probe_read_progress(probe).is_delayed);
+	assert_true(hf_now().ms >= start.ms + 50);
+	assert_true(hf_probe_read_progress(probe).is_accepted);
+	hf_probe_cancel(probe);
+}
+
+static int count_sockets(int pid)
+{
+	glob_t found;
+	char link[16];
+	int count = 0;
+
+	assert_int_equal(glob(HF_FORMAT("/proc/%d/fd/*", pid), 0, NULL, &found), 0);
+	for (size_t i = 0; i < found.gl_pathc; i++)
+		count += readlink(found.gl_pathv[i], link, sizeof(link)) > 7 &&
+			 memcmp(link, "socket:", 7) == 0;
+	globfree(&found);
+	return count;
+}
+
+static void the_process_closes_all_sockets(void **state)
+{
+	const struct hf_config_check first = { .type = HF_CONFIG_CHECK_UDP, .send = "ping" };
+	const struct hf_config_check checks[] = {
+		{ HF_CONFIG_CHECK_HTTP, .status_min = 200, .status_max = 200 },
+		{ HF_CONFIG_CHECK_TCP, .send = "?", .send_length = 1, .expect = "OK",
+		  .expect_length = 2 },
+	};
+	const struct hf_ms deadline = HF_MS(hf_now().ms + 60000);
+	int before;
+
+	(void)state;
+	if (geteuid() != 0)
+		skip(); /* the process is not dumpable */
+	is_good(&first, "pong");
+	before = count_sockets(read_child());
+	for (int i = 0; i < 4; i++) {
+		is_good(&checks[i % 2], OK);
+		is_bad(&checks[i % 2], port, "HTTP/1.0 500 Oops\r\n\r\n", "");
+		is_silent(&checks[i % 2]);
+	}
+	while (count_sockets(read_child()) > before) {
+		assert_true(hf_now().ms < deadline.ms);
+		uv_run(&loop, UV_RUN_NOWAIT);
+	}
 }
 
 int main(int argc, char **argv)
 {
 	const struct CMUnitTest own[] = {
 		cmocka_unit_test(the_process_has_no_rights),
+		cmocka_unit_test(the_process_closes_all_sockets),
 		cmocka_unit_test(the_process_comes_back),
-		cmocka_unit_test(answers_come_before_the_turn),
+		cmocka_unit_test(tls_sessions_expire),
+		cmocka_unit_test(an_unread_answer_delays_the_timeout),
+		cmocka_unit_test(a_silent_server_times_out_in_the_process),
 	};
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(tcp),
@@ -598,6 +693,7 @@ int main(int argc, char **argv)
 		cmocka_unit_test(dns_with_a_record),
 		cmocka_unit_test(https_with_a_client_certificate),
 		cmocka_unit_test(https_of_an_old_server),
+		cmocka_unit_test(https_resumes_its_session),
 		cmocka_unit_test(weights_in_headers),
 	};
 	char folder[] = "/tmp/probe-XXXXXX";
@@ -609,8 +705,6 @@ int main(int argc, char **argv)
 	if (!mkdtemp(folder) || chdir(folder) < 0 || system(make_certificates))
 		return 1;
 	failed = cmocka_run_group_tests(tests, begin, end);
-	program = "/proc/self/exe";
-	failed += cmocka_run_group_tests(tests, begin, end);
 	failed += cmocka_run_group_tests(own, begin, end);
 	return system(HF_FORMAT("rm -r %s", folder)) || failed;
 }

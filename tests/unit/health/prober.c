@@ -11,7 +11,6 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-#include "lbnode/health/probes/probe_ops.h"
 #include "lbnode/migration/core/cause_texts.h"
 #include "lib/base/format.h"
 #include "tests/unit/unit.h"
@@ -20,6 +19,7 @@
 
 struct hf_prober *prober;
 struct hf_certificate certificate;
+uint32_t exchange_timeout_ms;
 
 static uv_loop_t loop;
 static char folder[] = "/tmp/checks-XXXXXX", result[HF_CAUSE_MAX + 1];
@@ -31,24 +31,13 @@ static struct {
 } servers[4];
 static size_t server_count;
 
-static int prober_start(const char *child_path)
+int prober_start(void **state)
 {
+	(void)state;
 	signal(SIGPIPE, SIG_IGN);
 	uv_loop_init(&loop);
-	prober = hf_prober_new(&loop, child_path);
+	prober = hf_prober_new(&loop);
 	return !prober;
-}
-
-int prober_start_in_process(void **state)
-{
-	(void)state;
-	return prober_start(NULL);
-}
-
-int prober_start_with_child(void **state)
-{
-	(void)state;
-	return prober_start("/proc/self/exe");
 }
 
 int prober_stop(void **state)
@@ -140,6 +129,7 @@ void probe_start(struct hf_config_check check, uint16_t port)
 	copy = check;
 	copy.timeout_ms = copy.interval_ms = check.timeout_ms ?: DEADLINE_MS;
 	target = (struct hf_probe_target){ &copy, .port = port, .certificate = certificate };
+	target.timeout_ms = exchange_timeout_ms ?: DEADLINE_MS;
 	hf_address_parse("127.0.0.1", &target.address);
 	started_at = hf_now();
 	probe = hf_probe_start(prober, &target, on_result, NULL);
@@ -172,39 +162,22 @@ const char *probe_run(struct hf_config_check check, uint16_t port)
 	return probe_result();
 }
 
-static void on_flushed(void *is_flushed)
-{
-	*(bool *)is_flushed = true;
-}
-
-static void flush(void)
-{
-	static bool is_flushed;
-
-	is_flushed = false;
-	hf_prober_flush(prober, on_flushed, &is_flushed);
-	do
-		probe_run_once();
-	while (!is_flushed);
-	if (!probe)
-		fail_msg("the probe has ended: %s", result);
-}
-
 void probe_await_output(const char *text)
 {
-	char output[HF_EXCERPT_TEXT];
-
 	do {
-		flush();
-		probe->ops->read_output(probe, output);
-	} while (!strstr(output, text));
+		probe_run_once();
+		if (!probe)
+			fail_msg("the probe has ended: %s", result);
+	} while (!strstr(hf_probe_read_progress(probe).output, text));
 }
 
 struct hf_probe_progress probe_time_out(void)
 {
-	struct hf_probe *cancelled = probe;
+	struct hf_probe_progress progress;
 
-	assert_non_null(cancelled);
+	assert_non_null(probe);
+	progress = hf_probe_read_progress(probe);
+	hf_probe_cancel(probe);
 	probe = NULL;
-	return hf_probe_cancel(cancelled);
+	return progress;
 }

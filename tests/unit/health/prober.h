@@ -7,10 +7,11 @@
 
 extern struct hf_prober *prober;
 extern struct hf_certificate certificate; /* the client's */
+/* When the unprivileged process sends a probe's output; 0: not before the test fails. */
+extern uint32_t exchange_timeout_ms;
 
-/* Setups of a group of tests: answers are read in this process, or in the unprivileged one. */
-int prober_start_in_process(void **state);
-int prober_start_with_child(void **state);
+/* The setup and teardown of a group of tests. */
+int prober_start(void **state);
 int prober_stop(void **state);
 
 /* Enters a new folder, with a self-signed certificate and its key in `both.pem`. */

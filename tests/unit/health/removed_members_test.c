@@ -64,13 +64,13 @@ static void flows_stay_until_a_removed_server_stops_answering(void **state)
 static void udp_flows_stay_while_only_the_port_of_the_check_is_closed(void **state)
 {
 	static const struct {
-		enum hf_udp_ports ports;
+		enum hf_port_state ports;
 		bool move_if_refusing, move_if_silent;
 	} cases[] = {
-		{ HF_UDP_PORTS_AWAITED, false, false },
-		{ HF_UDP_PORTS_OPEN, false, false },
-		{ HF_UDP_PORTS_UNKNOWN, false, true },
-		{ HF_UDP_PORTS_CLOSED, true, true },
+		{ HF_PORT_AWAITED, false, false },
+		{ HF_PORT_OPEN, false, false },
+		{ HF_PORT_UNKNOWN, false, true },
+		{ HF_PORT_CLOSED, true, true },
 	};
 
 	(void)state;
@@ -90,12 +90,12 @@ static void one_checker_cannot_call_a_removed_server_silent(void **state)
 	remove_listed_b(LISTED(CHECK "on_down: reset, ", B), LISTED(CHECK "on_down: reset, ", ""));
 	change_server(2, SHUTTING_DOWN);
 	for (int i = 0; i < NODES; i++) {
-		const uint64_t posted = hf_health_counters(node_health(i))->verdicts;
+		const uint64_t posted = hf_health_summary(node_health(i))->verdicts;
 
 		lost_server[i] = 2;
 		cluster_run(KNOWN_MS);
 		assert_false(node_backend((i + 1) % NODES, "b")->resets_connections);
-		assert_int_equal(hf_health_counters(node_health(i))->verdicts, posted);
+		assert_int_equal(hf_health_summary(node_health(i))->verdicts, posted);
 		lost_server[i] = 0;
 		cluster_run(KNOWN_MS);
 	}
@@ -245,6 +245,17 @@ static void a_pool_without_a_check_has_no_fallbacks(void **state)
 	shrink_to_c();
 	cluster_list("");
 	assert_int_equal(count_serving_nodes("a"), 0);
+}
+
+static void what_an_operator_has_deleted_stays_out(void **state)
+{
+	(void)state;
+	is_list_operators = true;
+	start_with(FOUND(CHECK), A_LINE B_LINE);
+	cluster_list(A_LINE);
+	change_server(1, REFUSING);
+	is_list_operators = false;
+	assert_int_equal(count_serving_nodes("b"), 0);
 }
 
 static void a_primary_that_its_registry_has_lost_serves_on(void **state)
@@ -398,6 +409,7 @@ int main(void)
 		TEST(a_backup_goes_first_if_only_drained_members_are_left),
 		TEST(an_empty_list_beside_a_listed_server_is_a_scale_in),
 		TEST(a_pool_without_a_check_has_no_fallbacks),
+		TEST(what_an_operator_has_deleted_stays_out),
 		TEST(a_primary_that_its_registry_has_lost_serves_on),
 		TEST(a_discovered_member_has_a_slow_start),
 		TEST(a_backend_that_one_node_has_gets_a_checker),

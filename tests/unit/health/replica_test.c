@@ -56,7 +56,7 @@ static void send_notice(int to, const struct hf_kv_entry *notice)
 	*l = (struct letter){ .copy.entry = *notice,
 			      .to = to,
 			      .due = w.now.ms + hf_random_below(&w.random, DELAY_MS) };
-	l->copy.entry.key = memcpy(l->copy.key, notice->key, notice->key_length);
+	l->copy.entry.key = memcpy(&l->copy.key, notice->key, notice->key_length);
 	l->copy.entry.body = memcpy(l->copy.body, notice->body, notice->body_length);
 }
 

@@ -2,6 +2,7 @@
 /* What weights follow from verdicts and overrides. */
 #include <stdio.h>
 #include <string.h>
+#include <sys/param.h>
 
 #include "lbnode/health/core/weights.h"
 #include "lbnode/migration/core/cause_texts.h"
@@ -73,6 +74,26 @@ static void a_drained_one_has_stopped_if_its_check_gets_no_answer(void **state)
 		down(i, 1000);
 	weigh(2000);
 	assert_false(usable[3].has_stopped);
+}
+
+static void failing_open_prefers_the_min_evidence(void **state)
+{
+	static const char *const causes[] = { "status 404", "Connection refused",
+					      "no answer within 1000 ms" };
+
+	(void)state;
+	all_up();
+	pool.check.tests_no_service = true;
+	for (int best = 0; best < 3; best++) {
+		for (int i = 0; i < 10; i++) {
+			down(i, 1000);
+			usable[i].verdict.cause =
+				hf_migration_parse_cause(causes[MAX(i % 3, best)]);
+		}
+		assert_int_equal(weigh(2000), HF_POOL_FAIL_OPEN);
+		for (int i = 0; i < 10; i++)
+			assert_int_equal(usable[i].weight > 0, i % 3 <= best);
+	}
 }
 
 static void all_dead_fail_open(void **state)
@@ -382,6 +403,7 @@ int main(void)
 		cmocka_unit_test(the_dead_do_not_serve),
 		cmocka_unit_test(a_drained_one_has_stopped_if_its_check_gets_no_answer),
 		cmocka_unit_test(all_dead_fail_open),
+		cmocka_unit_test(failing_open_prefers_the_min_evidence),
 		cmocka_unit_test(workers_without_kube_proxy_are_better_than_dead_ones),
 		cmocka_unit_test(those_that_the_cluster_found_dead_stay_out),
 		cmocka_unit_test(half_of_those_that_may_serve_can_be_lost),

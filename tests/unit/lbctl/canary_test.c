@@ -113,7 +113,9 @@ static const char *evaluate_result(char *protocol, struct hf_probe_result result
 
 	s.protocol = protocol;
 	s.port = 80;
-	hf_evidence_add_probe(&r, &s, result, has_control);
+	if (has_control && !result.control)
+		result.control = HF_OUTCOME_REFUSED;
+	hf_evidence_add_probe(&r, &s, result);
 	return conclude(&r);
 }
 
@@ -143,6 +145,33 @@ static void a_failed_probe_counts_only_if_all_backends_confirm_it(void **state)
 		hf_evidence_update_result(&result, &probed);
 		assert_string_equal(evaluate_result("tcp", result, true),
 				    is_confirmed ? "fault" : "unverified");
+		result.control = HF_OUTCOME_ANSWERED; /* the firewalls admit the canary elsewhere */
+		assert_string_equal(evaluate_result("tcp", result, true),
+				    is_confirmed ? "fault" : "missing");
+	}
+}
+
+static void a_backend_in_service_must_accept_what_others_do(void **state)
+{
+	Holdfast__ProbedBackend b[2] = { HOLDFAST__PROBED_BACKEND__INIT,
+					 HOLDFAST__PROBED_BACKEND__INIT };
+	Holdfast__ProbedBackend *list[] = { &b[0], &b[1] };
+	Holdfast__Probed probed = HOLDFAST__PROBED__INIT;
+
+	(void)state;
+	probed.backends = list;
+	probed.n_backends = 2;
+	b[0].state = "up";
+	b[0].result = "answers";
+	b[1].name = "web2";
+	b[1].result = "silent";
+	for (int is_up = 0; is_up < 2; is_up++) {
+		struct hf_probe_result result = { .outcome = HF_OUTCOME_NOT_SENT };
+
+		b[1].state = is_up ? "up" : "down";
+		hf_evidence_update_result(&result, &probed);
+		assert_string_equal(evaluate_result("tcp", result, true),
+				    is_up ? "missing" : "pass");
 	}
 }
 
@@ -163,6 +192,7 @@ int main(void)
 		cmocka_unit_test_setup(a_changed_check_must_pass_unless_its_backend_was_down,
 				       begin),
 		cmocka_unit_test_setup(a_pool_needs_exactly_one_primary, begin),
+		cmocka_unit_test(a_backend_in_service_must_accept_what_others_do),
 		cmocka_unit_test(a_silent_service_counts_only_where_probes_work),
 		cmocka_unit_test(a_failed_probe_counts_only_if_all_backends_confirm_it),
 	};

@@ -8,6 +8,8 @@
 
 static const struct hf_report_key key = { { { 1 }, 4 }, 80, IPPROTO_TCP };
 
+static int rejecting_s; /* for so many seconds, the backend has dropped clients */
+
 static bool confirms(uint16_t facts, enum hf_conn_result result)
 {
 	struct hf_host_report *report = calloc(1, sizeof(*report) + sizeof(report->service[0]));
@@ -20,6 +22,8 @@ static bool confirms(uint16_t facts, enum hf_conn_result result)
 	report->service[0].key = key;
 	report->service[0].facts = facts;
 	report->service[0].check = result;
+	for (int i = 0; i < rejecting_s; i++)
+		report->service[0].second[i].count[HF_RESULT_DROPPED] = 1;
 	is_confirmed = hf_evidence_confirms_probe(&e, &key, true);
 	free(report);
 	return is_confirmed;
@@ -32,7 +36,12 @@ static void a_firewall_may_admit_only_clients(void **state)
 	assert_false(confirms(HF_HAD_LISTENER, HF_RESULT_REFUSED));
 	assert_false(confirms(HF_NO_LISTENER, HF_RESULT_DROPPED)); /* a container's */
 	assert_false(confirms(HF_HAD_LISTENER | HF_HAS_OPENED, HF_RESULT_UNCONFIRMED));
-	assert_true(confirms(HF_HAD_LISTENER | HF_FIREWALL_IGNORES_SOURCE, HF_RESULT_DROPPED));
+	rejecting_s = 1; /* a scan */
+	assert_false(confirms(HF_HAD_LISTENER, HF_RESULT_DROPPED));
+	rejecting_s = 3;
+	assert_true(confirms(HF_HAD_LISTENER, HF_RESULT_DROPPED));
+	assert_false(confirms(HF_HAD_LISTENER | HF_HAS_OPENED, HF_RESULT_DROPPED));
+	rejecting_s = 0;
 }
 
 static void other_causes_affect_any_client(void **state)

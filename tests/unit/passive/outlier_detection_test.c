@@ -41,9 +41,16 @@ static int begin(void **state)
 						   .port = 80, .vip = service.vips.address } };
 	own = make_report();
 	peer = make_report();
-	e = (struct hf_evidence){ services, 1,	  own,
-				  { peer }, 1,	  60,
-				  true,	    true, .returns_tunnel_probes = true };
+	e = (struct hf_evidence){ services,
+				  1,
+				  own,
+				  { peer },
+				  1,
+				  60,
+				  true,
+				  true,
+				  .returns_tunnel_probes = true,
+				  .pool_connections = { 30, 20 } };
 	return 0;
 }
 
@@ -116,6 +123,19 @@ static void facts_name_the_cause(void **state)
 		  "systemctl start nginx.service");
 	strcpy(s->unit, "x; reboot");
 	must_find(HF_HARM_AVOIDABLE, "nothing listens", "Start the service");
+}
+
+static void few_failures_at_each_backend_add_up(void **state)
+{
+	(void)state;
+	for (int ago = 0; ago < 30; ago += 10)
+		own->service[0].second[ago].count[HF_RESULT_REFUSED] = 1;
+	assert_int_equal(hf_outlier_detect(&e).harm, HF_HARM_NONE);
+	for (int ago = 3; ago < 30; ago += 10)
+		peer->service[0].second[ago].count[HF_RESULT_REFUSED] = 1;
+	must_find(HF_HARM_CERTAIN, "its firewall rejects", "nft list");
+	peer->service[0].second[1].count[HF_RESULT_ANSWERED] = 1;
+	assert_int_equal(hf_outlier_detect(&e).harm, HF_HARM_NONE);
 }
 
 static void a_container_may_have_a_full_queue(void **state)
@@ -230,10 +250,25 @@ static void the_report_overrules_a_nodes_counts(void **state)
 	(void)state;
 	e.answers_no_client = true;
 	must_find(HF_HARM_AVOIDABLE, "", "");
+	e.pool_connections.begun = e.pool_connections.answered; /* another pool's clients fail */
+	must_find(HF_HARM_NONE, "", "");
+	e.pool_connections.begun += 10;
 	fill(own, HF_RESULT_ANSWERED, false);
 	must_find(HF_HARM_NONE, "", "");
 	e.returns_tunnel_probes = false; /* other nodes' clients are served */
 	must_find(HF_HARM_AVOIDABLE, "a filter on the path drops GUE", "UDP port 6080");
+}
+
+static void most_clients_may_fail_everywhere(void **state)
+{
+	(void)state;
+	fill(own, HF_RESULT_ABANDONED, false);
+	for (int i = 0; i < 10; i++)
+		own->service[0].second[i].count[HF_RESULT_ANSWERED] = 1;
+	peer->service[0] = own->service[0];
+	must_find(HF_HARM_NONE, "", ""); /* these may be long polls */
+	own->service[0].facts |= HF_ANSWERS_QUICKLY;
+	must_find(HF_HARM_CERTAIN, "answers most clients too late", "");
 }
 
 static void failed_checks_are_explained(void **state)
@@ -335,6 +370,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test_setup_teardown(facts_name_the_cause, begin, end),
+		cmocka_unit_test_setup_teardown(few_failures_at_each_backend_add_up, begin, end),
 		cmocka_unit_test_setup_teardown(a_container_may_have_a_full_queue, begin, end),
 		cmocka_unit_test_setup_teardown(a_failure_everywhere_needs_real_clients, begin,
 						end),
@@ -346,6 +382,7 @@ int main(void)
 		cmocka_unit_test_setup_teardown(failed_checks_are_explained, begin, end),
 		cmocka_unit_test_setup_teardown(clients_count_more_than_connections, begin, end),
 		cmocka_unit_test_setup_teardown(overload_is_only_reported, begin, end),
+		cmocka_unit_test_setup_teardown(most_clients_may_fail_everywhere, begin, end),
 		cmocka_unit_test_setup_teardown(a_backend_chooses_no_remedy, begin, end),
 		cmocka_unit_test_setup_teardown(only_format_2_is_read, begin, end),
 		cmocka_unit_test(only_total_silence_counts_without_a_report),

@@ -2,6 +2,7 @@
 /* The life of a penalty, for backends without reports. Those with reports are in
  * tests/sim/passive/. */
 #include <netinet/in.h>
+#include <stdlib.h>
 
 #include "lbnode/passive/core/penalty.h"
 #include "tests/unit/unit.h"
@@ -29,7 +30,7 @@ static int begin(void **state)
 	penalties.on_change = count_change;
 	pool = (struct hf_config_pool){ .name = "web", .passive = HF_CONFIG_PASSIVE_HALF };
 	for (int i = 0; i < 2; i++)
-		usable[i] = (struct hf_backend_status){ .member.identity = i + 1, .weight = 100 };
+		usable[i] = (struct hf_backend_status){ .key = i + 1, .weight = 100 };
 	suspect = (struct hf_suspect){ &pool, usable, usable, .member_count = 2 };
 	stamp.tenths = 1000;
 	return 0;
@@ -40,6 +41,7 @@ static uint32_t share_after(int seconds, enum clients clients)
 	suspect.evidence =
 		(struct hf_evidence){ .seconds = 60,
 				      .answers_no_client = clients == UNANSWERED,
+				      .pool_connections = { 30, 21 },
 				      .connections_started = clients ? 9 : 0,
 				      .connections_answered = clients == ANSWERED ? 9 : 0 };
 	for (int i = 0; i < seconds; i++) {
@@ -87,6 +89,33 @@ static void half_of_a_pool_stays(void **state)
 	assert_int_equal(penalties.count, 2);
 }
 
+static void a_closed_port_is_out_for_as_long_as_it_is_closed(void **state)
+{
+	struct hf_member_ports *ports = calloc(1, sizeof(*ports) + 2 * sizeof(ports->port[0]));
+
+	(void)state;
+	ports->count = 1;
+	ports->port[0] =
+		(struct hf_port){ { { { 1 }, 4 }, 514, IPPROTO_UDP }, .state = HF_PORT_CLOSED };
+	suspect.ports = ports;
+	pool.passive = HF_CONFIG_PASSIVE_REPORT;
+	assert_int_equal(share_after(200, NONE), 0);
+	assert_int_equal(changes, 1);
+	assert_false(hf_penalties_summarise(&penalties, &suspect).keeps_clients);
+	usable[1].weight = 0;
+	assert_true(hf_penalties_summarise(&penalties, &suspect).keeps_clients);
+	ports->port[0].state = HF_PORT_OPEN;
+	assert_int_equal(share_after(1, NONE), HF_PENALTY_PARTS);
+
+	/* Silence may be this node's fault, unless something else on that host answers. */
+	ports->port[0].state = HF_PORT_CLOSED;
+	ports->port[0].answer = HF_PORT_IS_SILENT;
+	assert_int_equal(share_after(1, NONE), HF_PENALTY_PARTS);
+	ports->port[ports->count++].answer = HF_PORT_ACCEPTS;
+	assert_int_equal(share_after(1, NONE), 0);
+	free(ports);
+}
+
 static void a_backend_that_serves_udp_is_not_down(void **state)
 {
 	const struct hf_config_service tcp = { .protocol = IPPROTO_TCP },
@@ -108,6 +137,7 @@ int main(void)
 		cmocka_unit_test_setup(a_backend_is_tried_until_it_answers, begin),
 		cmocka_unit_test_setup(undrain_ends_a_penalty, begin),
 		cmocka_unit_test_setup(half_of_a_pool_stays, begin),
+		cmocka_unit_test_setup(a_closed_port_is_out_for_as_long_as_it_is_closed, begin),
 		cmocka_unit_test_setup(a_backend_that_serves_udp_is_not_down, begin),
 	};
 
