@@ -26,6 +26,7 @@ nav:
           - recipes/kubernetes-api.md
           - recipes/database.md
           - recipes/dns.md
+          - recipes/syslog.md
           - recipes/vpn.md
           - recipes/standby-site.md
           - recipes/from-keepalived.md
