@@ -11,6 +11,7 @@
 
 #define FREE_ENTRIES_PER_CPU 128 /* LOCAL_FREE_TARGET in Linux's kernel/bpf/bpf_lru_list.c */
 #define KEY_BYTES_MAX	     512 /* the size of a BPF program's stack */
+#define REFILL_WAIT_MS	     1000
 
 void hf_growing_map_prepare_lru(struct bpf_map *base)
 {
@@ -61,20 +62,35 @@ void hf_growing_map_grow_if_used(struct hf_growing_map *map)
 		hf_growing_map_grow(map);
 }
 
+/* The kernel takes entries from a small reserve, which it refills in the background. A burst can
+ * empty that while memory is plentiful. So this waits for the refill, unless the last wait was in
+ * vain. */
+static int update(struct hf_growing_map *map, int fd, const void *key, const void *value,
+		  uint64_t flags)
+{
+	int waits_left = map->is_out_of_memory ? 0 : REFILL_WAIT_MS;
+	int err;
+
+	while ((err = bpf_map_update_elem(fd, key, value, flags)) == -ENOMEM && waits_left--)
+		usleep(1000);
+	if (!err || err == -ENOMEM)
+		map->is_out_of_memory = err;
+	return err;
+}
+
 /* Updates the key in the extension if it is there. Otherwise stores it in the base map or, if that
  * is full, in the extension. So no key is ever in both maps. */
 int hf_growing_map_put(struct hf_growing_map *map, const void *key, const void *value)
 {
-	int err = map->extension ? bpf_map_update_elem(map->extension, key, value, BPF_EXIST)
-				 : -ENOENT;
+	int err = map->extension ? update(map, map->extension, key, value, BPF_EXIST) : -ENOENT;
 
 	if (err != -ENOENT)
 		return err;
-	err = bpf_map_update_elem(bpf_map__fd(map->base), key, value, BPF_ANY);
+	err = update(map, bpf_map__fd(map->base), key, value, BPF_ANY);
 	if (err != -E2BIG)
 		return err;
 	err = hf_growing_map_grow(map);
-	return err ? err : bpf_map_update_elem(map->extension, key, value, BPF_ANY);
+	return err ? err : update(map, map->extension, key, value, BPF_ANY);
 }
 
 int hf_growing_map_get(const struct hf_growing_map *map, const void *key, void *value)

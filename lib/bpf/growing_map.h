@@ -18,6 +18,7 @@ struct hf_growing_map {
 	 * descriptor 0. */
 	int extension;
 	bool has_failed; /* growing has failed, which is logged once */
+	bool is_out_of_memory;
 };
 
 #define HF_GROWING_MAP_OF(skeleton, name, size)                               \

@@ -4,6 +4,7 @@
 #include <sched.h>
 #include <sys/mount.h>
 
+#include "lbnode/dataplane/backend_counts.h"
 #include "lbnode/dataplane/dataplane.h"
 #include "lib/bpf/bpffs.h"
 #include "tests/unit/unit.h"
@@ -114,6 +115,14 @@ static void server_ids_come_and_go_in_both_maps(void **state)
 	}
 }
 
+/* They come faster than the kernel refills its reserve of per-CPU memory. */
+static void all_backends_get_counters_at_once(void **state)
+{
+	(void)state;
+	for (uint32_t id = 1; id < HF_MAX_BACKENDS; id++)
+		assert_int_equal(hf_backend_counts_add(dp->bpf, &dp->more_counts, id), 0);
+}
+
 /* Batches start at 0, lie in the array, cross its end, and lie beyond it. */
 static void a_batch_of_counters_equals_single_reads(void **state)
 {
@@ -149,6 +158,7 @@ int main(void)
 		cmocka_unit_test(the_next_agent_gets_each_standing_once),
 		cmocka_unit_test(server_ids_come_and_go_in_both_maps),
 		cmocka_unit_test(a_batch_of_counters_equals_single_reads),
+		cmocka_unit_test(all_backends_get_counters_at_once),
 	};
 
 	return cmocka_run_group_tests(tests, begin, end);
