@@ -93,19 +93,15 @@ void hf_fast_fail_on_node_presence(struct hf_health_target *t, enum hf_presence 
 	shorten_probe(t, now);
 }
 
-static bool is_refused_or_silent(const struct hf_cause *cause)
-{
-	return hf_cause_mentions_refusal(cause) || cause->code == HF_CAUSE_SILENT;
-}
-
 /* Returns the rules for counting the probe that has just failed. */
 struct hf_rise_fall_rules hf_fast_fail_rules(const struct hf_health_target *t, struct hf_ms now)
 {
+	const bool is_refused_or_silent =
+		hf_cause_mentions_refusal(&t->cause) || t->cause.code == HF_CAUSE_SILENT;
 	struct hf_rise_fall_rules rules = t->rules;
 
-	if (now.ms >= t->fast_fail_until.ms)
-		return rules;
-	if (t->has_node_died || (begins_with_handshake(t) && is_refused_or_silent(&t->cause)))
+	if (now.ms < t->fast_fail_until.ms &&
+	    (t->has_node_died || (begins_with_handshake(t) && is_refused_or_silent)))
 		rules.fall = 1;
 	return rules;
 }

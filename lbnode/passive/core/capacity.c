@@ -26,8 +26,8 @@ static bool is_overloaded(const struct hf_service_report *s)
 	       (s->facts & HF_TLS_STALLS && s->failing_s < TLS_STALL_MAX_S);
 }
 
-/* Whether most of the peers that report on this service are overloaded. */
-bool hf_peers_are_overloaded(const struct hf_evidence *e, const struct hf_report_key *key)
+bool hf_peers_are_overloaded(const struct hf_evidence *e, const struct hf_report_key *key,
+			     uint16_t own_facts)
 {
 	uint32_t known = 0, overloaded = 0;
 
@@ -37,20 +37,7 @@ bool hf_peers_are_overloaded(const struct hf_evidence *e, const struct hf_report
 		known += s != NULL;
 		overloaded += s && is_overloaded(s);
 	}
-	return 2 * overloaded > known;
-}
-
-/* Whether most peers are overloaded. If the backend itself (`own`) is slow, one overloaded peer is
- * enough. */
-bool hf_service_lacks_capacity(const struct hf_evidence *e, const struct hf_service_report *own)
-{
-	for (uint32_t i = 0; own->facts & HF_IS_SLOW && i < e->peer_count; i++) {
-		const struct hf_service_report *s = hf_report_find(e->peer[i], &own->key);
-
-		if (s && is_overloaded(s))
-			return true;
-	}
-	return hf_peers_are_overloaded(e, &own->key);
+	return own_facts & HF_IS_SLOW ? overloaded > 0 : 2 * overloaded > known;
 }
 
 /* Counts of connections whose result is known, excluding SYN floods and refusals. */

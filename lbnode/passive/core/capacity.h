@@ -8,13 +8,9 @@
 #include "lbnode/passive/core/outlier_detection.h"
 
 /* Whether most peers are overloaded at the service `key`: they answer much later than usual, or
- * have full accept queues. */
-bool hf_peers_are_overloaded(const struct hf_evidence *evidence, const struct hf_report_key *key);
-
-/* Whether the pool can't afford to lose the backend whose report on a service is `own`. That is so
- * if most peers are overloaded, or if this backend is slow and at least one peer is overloaded. */
-bool hf_service_lacks_capacity(const struct hf_evidence *evidence,
-			       const struct hf_service_report *own);
+ * have full accept queues. One is enough if `own_facts` show that the backend itself is slow. */
+bool hf_peers_are_overloaded(const struct hf_evidence *evidence, const struct hf_report_key *key,
+			     uint16_t own_facts);
 
 /* Estimates the fraction of the service's new connections that fail while the faulty backend is
  * still in use. This is the baseline for hf_peers_fail_more_than(). `weight_fraction` is the

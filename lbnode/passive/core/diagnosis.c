@@ -127,18 +127,16 @@ static void explain_refused(struct hf_diagnosis *out, const struct hf_service_re
  * is not trusted, so neither the text nor the remedy comes from it. */
 static bool explain_by_doctor(struct hf_diagnosis *out, const struct hf_host_report *report)
 {
-	char remedy[HF_HOST_FAULT_TEXT] = "lbhost --doctor";
-
 	if (!report->fault.code)
 		return false;
+	set_remedy(out, "lbhost --doctor");
 	if (hf_host_fault_is_known(&report->fault)) {
 		append_text(out, "its lbhost finds: %s: %s", report->fault.interface,
 			    hf_host_fault_text(&report->fault));
-		hf_host_fault_remedy(&report->fault, remedy);
+		hf_host_fault_remedy(&report->fault, out->remedy);
 	} else {
 		append_text(out, "its lbhost finds a fault");
 	}
-	set_remedy(out, "%s", remedy);
 	return true;
 }
 
@@ -279,12 +277,13 @@ static bool explain_tunnel(struct hf_diagnosis *out, const struct hf_config_pool
 	return out->remedy[0];
 }
 
-static bool explain_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *f,
-			    const struct hf_config_pool *pool, const struct hf_evidence *e)
+bool hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *f,
+			     const struct hf_config_pool *pool, const struct hf_evidence *e)
 {
 	const struct hf_service_report *s = hf_report_find(e->report, &f->key);
 	char service[HF_ADDRESS_TEXT];
 
+	*out = (struct hf_diagnosis){ .text = "" };
 	if (!s)
 		return explain_tunnel(out, pool, e);
 	append_text(out, "at %s, ", hf_endpoint_format(&s->key.vip, s->key.port, service));
@@ -308,14 +307,6 @@ static bool explain_finding(struct hf_diagnosis *out, const struct hf_outlier_fi
 	return true;
 }
 
-void hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *f,
-			     const struct hf_config_pool *pool, const struct hf_evidence *e)
-{
-	*out = (struct hf_diagnosis){ .text = "" };
-	explain_finding(out, f, pool, e);
-}
-
-/* Sets *key to the service that the pool's health checks test. Returns false if they test none. */
 bool hf_diagnosis_checked_service(const struct hf_config_pool *pool, const struct hf_evidence *e,
 				  struct hf_report_key *key)
 {
@@ -425,9 +416,8 @@ static const char *troubleshooting_hint(const struct hf_cause *cause, bool is_tu
 		return "";
 	if (!e->had_lbhost && !e->returns_tunnel_probes && e->node_presence != HF_PRESENCE_ALIVE)
 		return "; its own address answers pings, but it may not have joined yet: run "
-		       "`lbctl join` or "
-		       "`lbhost enable` there; if you have, look at lbhost, its --allow, and "
-		       "firewalls in the tunnel's way";
+		       "`lbctl join` or `lbhost enable` there; if you have, look at lbhost, its "
+		       "--allow, and firewalls in the tunnel's way";
 	return "; its own address answers pings: look at lbhost, its --allow, and firewalls in the "
 	       "tunnel's way";
 }
@@ -441,7 +431,7 @@ void hf_diagnosis_explain(struct hf_diagnosis *out, const struct hf_cause *cause
 	const bool is_client_failure = cause->code == HF_CAUSE_CLIENTS ||
 				       cause->code == HF_CAUSE_HANGING ||
 				       cause->code == HF_CAUSE_CLOSED;
-	const bool is_known = f ? explain_finding(&detail, f, pool, e)
+	const bool is_known = f ? hf_diagnosis_of_finding(&detail, f, pool, e)
 				: !is_client_failure && explain_check(&detail, cause, pool, e);
 
 	*out = (struct hf_diagnosis){ .text = "" };

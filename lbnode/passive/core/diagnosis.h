@@ -16,8 +16,8 @@ struct hf_diagnosis {
 };
 
 /* Explains a finding: a fault that passive health checking has detected in a backend's real
- * connections (outlier_detection.h). */
-void hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *finding,
+ * connections (outlier_detection.h). Returns whether it has an explanation. */
+bool hf_diagnosis_of_finding(struct hf_diagnosis *out, const struct hf_outlier_finding *finding,
 			     const struct hf_config_pool *pool, const struct hf_evidence *evidence);
 
 /* Explains why a backend is down or has failed a check. The text is `cause`, followed by the

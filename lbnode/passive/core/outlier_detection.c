@@ -527,7 +527,7 @@ evaluate_service(const struct hf_evidence *e, const struct hf_service_report *s,
 	for (enum hf_conn_step step = 0; step < HF_CONN_STEPS; step++)
 		update_worst(&worst, evaluate_step(e, s, step));
 	update_worst(&worst, evaluate_facts(e, s));
-	worst.lacks_capacity = hf_service_lacks_capacity(e, s);
+	worst.lacks_capacity = hf_peers_are_overloaded(e, &s->key, s->facts);
 	if (worst.lacks_capacity || is_stateless)
 		worst.harm = MIN(worst.harm, HF_HARM_CERTAIN);
 	return worst;

@@ -142,7 +142,7 @@ static enum hf_penalty_state next_state_of_active(const struct hf_penalty *p, st
 
 	/* Undoes the penalty at the first sign of overload at the peers, without waiting for
 	 * clients to time out. Once queues have grown, they take long to shrink. */
-	if (hf_peers_are_overloaded(&e, &p->finding.key) ||
+	if (hf_peers_are_overloaded(&e, &p->finding.key, 0) ||
 	    hf_peers_fail_more_than(&e, &p->finding.key, p->baseline_failure_rate,
 				    seconds_since(p->started_at, stamp)))
 		return HF_PENALTY_UNDONE;
@@ -166,7 +166,7 @@ static bool has_caused_overload(const struct hf_penalty *p, const struct hf_susp
 				struct hf_stamp stamp)
 {
 	return seconds_since(p->last_active_at, stamp) <= LATE_OVERLOAD_S &&
-	       hf_peers_are_overloaded(&s->evidence, &p->finding.key);
+	       hf_peers_are_overloaded(&s->evidence, &p->finding.key, 0);
 }
 
 /* If nothing on the host answers, this node may be the one that is cut off, so the checkers decide
