@@ -78,8 +78,8 @@ set(standalone_scenarios
     access_control arp_side_effects backend_firewalls bgp_and_bfd_examples closed_ports config_rollback
     dual_stack_seeds gossip_diagnostics gratuitous_arp_failover gro_vxlan_overlay idle_resets keepalived_active_standby
     keepalived_other_ports keepalived_replace_refused kernel_state_networkd lab_users large_datagrams lvs_directors
-    new_node no_false_failover override_persistence rejoin_and_graceful_shutdown removed_udp_server startup_failures
-    tc_hook unchecked_pool verified_changes veth_tc_fallback)
+    new_node no_false_failover override_persistence rejoin_and_graceful_shutdown removed_udp_server spare_backup
+    startup_failures tc_hook unchecked_pool verified_changes veth_tc_fallback)
 foreach(scenario ${standalone_scenarios})
     lab_test(${scenario} ${here}/scenarios/${scenario}.sh)
 endforeach()

@@ -1,7 +1,4 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* Writes the BPF map `penalties`, which limits the new flows of backends that fail their clients. A
- * key identifies a backend, and a service's port or a pool. The value is the share of its new flows
- * that the backend still gets there, out of HF_PENALTY_PARTS. */
 #include "lbnode/dataplane/penalty_map.h"
 
 #include <bpf/bpf.h>
@@ -44,8 +41,7 @@ void hf_penalty_map_write(struct lb_bpf *bpf, struct hf_penalty_entry *entries, 
 	qsort(entries, count, sizeof(*entries), compare_penalty_entries);
 	remove_other_penalties(map, entries, count);
 	for (uint32_t i = 0; i < count && !err; i++)
-		err = bpf_map_update_elem(map, &entries[i].key, &entries[i].new_flow_share,
-					  BPF_ANY);
+		err = bpf_map_update_elem(map, &entries[i].key, &entries[i].value, BPF_ANY);
 	if (err)
 		hf_error("can't write to the map of penalties: %s", strerror(-err));
 	/* While there are no penalties, the data plane skips the map. */

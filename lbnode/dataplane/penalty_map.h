@@ -6,14 +6,15 @@
 
 #include <stdint.h>
 
+#include "lbnode/bpf/maps/types.h"
+
 struct lb_bpf;
 
 struct hf_penalty_entry {
 	/* From hf_port_penalty_key() or hf_pool_penalty_key(): a backend, and a service's port or a
 	 * pool. */
 	uint64_t key;
-	/* The share of its new flows that it still gets, out of HF_PENALTY_PARTS. */
-	uint32_t new_flow_share;
+	struct hf_penalty_value value;
 };
 
 /* Replaces the map's contents with `entries`, and sorts that array. Logs errors. */

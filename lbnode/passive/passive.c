@@ -86,16 +86,6 @@ static uint16_t id_of_member(const struct hf_passive *passive, const struct hf_b
 	return hf_forwarding_backend_id(passive->deps.forwarding, u->member.identity);
 }
 
-static bool has_penalty(const struct hf_passive *passive, const struct hf_backend_status *u)
-{
-	const struct hf_penalty *penalty;
-
-	for (uint32_t n = hf_penalties_find(&passive->penalties, u->key, &penalty); n; n--)
-		if (hf_penalty_is_active(penalty++))
-			return true;
-	return false;
-}
-
 /* The order of preference in which backends are selected as peers. With PEER_SUSPECT, the backend's
  * lbhost signals that it has failures to report. */
 enum peer_rank { PEER_HEALTHY, PEER_SUSPECT, PEER_PENALISED, PEER_RANKS };
@@ -110,9 +100,10 @@ static void add_peers(struct hf_passive *passive, enum peer_rank rank)
 		const uint16_t id = id_of_member(passive, u);
 		const struct hf_agent_state *host =
 			hf_home_updater_agent(passive->deps.home_updater, id);
+		const bool has_penalty = hf_penalties_cover(&passive->penalties, u->key, NULL);
 
 		if (u->weight && host->list_port && host->report_port &&
-		    rank == (has_penalty(passive, u)	? PEER_PENALISED
+		    rank == (has_penalty		? PEER_PENALISED
 			     : host->has_report_pending ? PEER_SUSPECT
 							: PEER_HEALTHY))
 			passive->peers[passive->peer_count++] = id;
@@ -236,8 +227,7 @@ struct hf_penalty_summary hf_passive_penalty_summary(struct hf_passive *passive,
 bool hf_passive_serves(const struct hf_passive *passive, const struct hf_backend_status *u,
 		       const struct hf_config_service *service)
 {
-	return u->weight && u->state != HF_USABLE_DOWN &&
-	       !hf_penalties_cover(&passive->penalties, u->key, service);
+	return hf_penalties_let_serve(&passive->penalties, u, service);
 }
 
 /* In Kubernetes, kube-proxy serves all ports, and no socket shows that. */
@@ -520,9 +510,12 @@ static void log_failure(struct hf_passive *passive, const struct hf_backend_stat
 static void add_penalty_entry(struct hf_passive *passive, uint64_t key,
 			      const struct hf_penalty *penalty)
 {
+	const uint16_t substitute =
+		hf_forwarding_backend_id(passive->deps.forwarding, penalty->substitute);
+
 	if (passive->entry_count < HF_PENALTY_ENTRIES)
 		passive->entries[passive->entry_count++] =
-			(struct hf_penalty_entry){ key, penalty->share };
+			(struct hf_penalty_entry){ key, { penalty->share, substitute } };
 }
 
 /* Adds the data plane's entries for a penalty. A pool-wide penalty covers TCP, or all protocols if
@@ -566,7 +559,8 @@ static void evaluate_member(struct hf_passive *passive, const struct hf_backend_
 			      hf_shared_stamp(passive->deps.shared, hf_now()));
 	for (uint32_t n = hf_penalties_find(&passive->penalties, u->key, &penalty); n; n--)
 		add_penalty_entries(passive, penalty++, id_of_member(passive, u));
-	if (u->weight && u->state != HF_USABLE_DOWN && !has_penalty(passive, u) &&
+	if (u->weight && u->state != HF_USABLE_DOWN &&
+	    !hf_penalties_cover(&passive->penalties, u->key, NULL) &&
 	    suspect.pool->passive != HF_CONFIG_PASSIVE_OFF)
 		log_failure(passive, u, &suspect.evidence);
 }

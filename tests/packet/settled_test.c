@@ -733,7 +733,8 @@ static void a_users_socket_gets_no_ticket_but_a_spare_probe_does(void **state)
 
 static void set_share(uint16_t port, uint32_t share)
 {
-	struct hf_penalty_entry entry = { hf_port_penalty_key(0, htons(port), A), share };
+	struct hf_penalty_entry entry = { hf_port_penalty_key(0, htons(port), A),
+					  { .share = share } };
 
 	hf_penalty_map_write(h.bpf, &entry, 1);
 }
@@ -771,7 +772,7 @@ static void a_penalty_keeps_only_its_services_new_connections_away(void **state)
 
 static void udp_flows_leave_a_closed_port_for_good(void **state)
 {
-	struct hf_penalty_entry entry = { hf_port_penalty_key(1, htons(80), A), 0 };
+	struct hf_penalty_entry entry = { hf_port_penalty_key(1, htons(80), A), { .share = 0 } };
 
 	(void)state;
 	assert_in_range(count_at_a(1000, IPPROTO_UDP), 60, 140);
@@ -795,6 +796,25 @@ static void a_diverted_connection_is_found_without_its_pin(void **state)
 	memset(h.flows, 0, h.buckets * sizeof(*h.flows));
 	set_share(80, HF_PENALTY_PARTS);
 	assert_memory_equal(path_of_flow(port, IPPROTO_TCP, HF_TCP_ACK), tries, 2);
+}
+
+/* As if A were the only regular server, and D a spare backup. */
+static void a_closed_ports_substitute_needs_no_slots(void **state)
+{
+	struct hf_penalty_entry entries[] = { { hf_port_penalty_key(0, htons(80), A), { 0, D } },
+					      { hf_port_penalty_key(1, htons(80), A), { 0, D } } };
+
+	(void)state;
+	set_slots(A, HF_NO_BACKEND, A);
+	assert_int_equal(count_at_a(1000, IPPROTO_UDP), 400);
+	hf_penalty_map_write(h.bpf, entries, 2);
+	assert_int_equal(toupper(*path_of_flow(1000, IPPROTO_UDP, 0)), 'D');
+	assert_int_equal(toupper(*path_of_flow(1000, IPPROTO_TCP, HF_TCP_SYN)), 'D');
+	assert_int_equal(toupper(*path_of_flow(1000, IPPROTO_TCP, HF_TCP_ACK)), 'D');
+	/* A node without the pin finds the connection, too. */
+	memset(h.flows, 0, h.buckets * sizeof(*h.flows));
+	hf_penalty_map_write(h.bpf, entries, 2);
+	assert_memory_equal(path_of_flow(1001, IPPROTO_TCP, HF_TCP_ACK), "AD", 2);
 }
 
 int main(void)
@@ -835,6 +855,7 @@ int main(void)
 		BY(a_users_socket_gets_no_ticket_but_a_spare_probe_does, "gue"),
 		BY(a_penalty_keeps_only_its_services_new_connections_away, "ipip"),
 		BY(udp_flows_leave_a_closed_port_for_good, "ipip"),
+		BY(a_closed_ports_substitute_needs_no_slots, "ipip"),
 		BY(a_diverted_connection_is_found_without_its_pin, "ipip"),
 	};
 

@@ -207,8 +207,7 @@ HF_INLINE __u16 hf_slot_choice(const struct hf_service *service, __u32 slot_hash
 	return slot ? slot->backend : HF_NO_BACKEND;
 }
 
-/* How many other slots to try for a new flow that must avoid its slot's choice. That is enough even
- * if the backend to avoid has nine slots in ten. */
+/* How many other slots to try for a new flow that must avoid its slot's choice. */
 #define HF_REHASH_ATTEMPTS 64
 
 /* Whether this node has a next hop for the backend and can reach it. */
@@ -232,6 +231,17 @@ __attribute__((noinline)) __u32 hf_usable_choice(const struct hf_service *servic
 		       : HF_NO_BACKEND;
 }
 
+/* Returns the substitute for a closed port of `choice`, or `choice` if none is usable. */
+HF_INLINE __u16 hf_closed_port_substitute(const struct hf_service *service, __be16 port,
+					  __u16 choice)
+{
+	const __u64 key = hf_port_penalty_key(service->id, port, choice);
+	const struct hf_penalty_value *penalty = bpf_map_lookup_elem(&penalties, &key);
+	const __u16 id = penalty ? penalty->substitute : HF_NO_BACKEND;
+
+	return id && hf_is_backend_reachable(service, id) ? id : choice;
+}
+
 /* Rehashes to find another backend for a new flow that must avoid `choice`. Nodes that avoid the
  * same backends find the same one. Returns `choice` if none is usable. Not static, so that the
  * verifier checks it only once. */
@@ -249,7 +259,7 @@ __attribute__((noinline)) __u32 hf_rehash_choice(const struct hf_service *servic
 		if (id != HF_NO_BACKEND && id != choice)
 			return id;
 	}
-	return choice;
+	return service ? hf_closed_port_substitute(service, port, choice) : choice;
 }
 
 /* Returns the backend for a new flow. That is its slot's choice, unless the choice is unreachable

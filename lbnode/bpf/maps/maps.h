@@ -251,7 +251,7 @@ HF_GROWING_MAP(standings, HASH, BPF_F_NO_PREALLOC, __u32, __u32, 16384);
 
 /* The share of new flows that a backend gets while it has a penalty for failing its clients, or has
  * just had one (penalties.h). */
-HF_SPARSE_MAP(__u64, __u32, HF_PENALTY_ENTRIES) penalties SEC(".maps");
+HF_SPARSE_MAP(__u64, struct hf_penalty_value, HF_PENALTY_ENTRIES) penalties SEC(".maps");
 bool has_penalties = false;
 
 /* The next hops of backends and other nodes, indexed by `nexthop` in struct hf_backend. */

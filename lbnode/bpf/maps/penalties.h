@@ -20,18 +20,18 @@
 __attribute__((noinline)) __u32 hf_lookup_penalty_share(const struct hf_service *service,
 							__be16 port, __u16 backend)
 {
-	const __u32 *port_share, *pool_share;
+	const struct hf_penalty_value *of_port, *of_pool;
 	__u64 key;
 
 	if (!service)
 		return HF_NO_PENALTY;
 	key = hf_port_penalty_key(service->id, port, backend);
-	port_share = bpf_map_lookup_elem(&penalties, &key);
+	of_port = bpf_map_lookup_elem(&penalties, &key);
 	key = hf_pool_penalty_key(service->pool, service->protocol, backend);
-	pool_share = bpf_map_lookup_elem(&penalties, &key);
-	if (pool_share && (!port_share || *pool_share < *port_share))
-		return *pool_share;
-	return port_share ? *port_share : HF_NO_PENALTY;
+	of_pool = bpf_map_lookup_elem(&penalties, &key);
+	if (of_pool && (!of_port || of_pool->share < of_port->share))
+		return of_pool->share;
+	return of_port ? of_port->share : HF_NO_PENALTY;
 }
 
 HF_INLINE __u32 hf_penalty_share(const struct hf_service *service, __be16 port, __u16 backend)
@@ -50,14 +50,14 @@ HF_INLINE bool hf_is_penalised(const struct hf_service *service, __be16 port, __
 __attribute__((noinline)) int hf_lookup_closed_udp_port(const struct hf_service *service,
 							__be16 port, __u16 backend)
 {
-	const __u32 *share;
+	const struct hf_penalty_value *penalty;
 	__u64 key;
 
 	if (!service || service->protocol != IPPROTO_UDP)
 		return false;
 	key = hf_port_penalty_key(service->id, port, backend);
-	share = bpf_map_lookup_elem(&penalties, &key);
-	return share && !*share;
+	penalty = bpf_map_lookup_elem(&penalties, &key);
+	return penalty && !penalty->share;
 }
 
 /* Whether even the flows that the backend has must leave it. */

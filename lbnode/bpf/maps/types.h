@@ -94,6 +94,12 @@ HF_INLINE __u32 hf_member_state_key(__u16 pool, __u16 backend)
  * share of its new flows, which is counted in this many parts. */
 #define HF_PENALTY_PARTS 10
 
+struct hf_penalty_value {
+	__u16 share; /* of its new flows that the backend still gets, out of HF_PENALTY_PARTS */
+	/* For a closed port: the backend of the flows that find no other in the Maglev table. */
+	__u16 substitute;
+};
+
 /* The keys of the map `penalties`: for one port of a service, and for all services of a pool.
  */
 HF_INLINE __u64 hf_port_penalty_key(__u16 service, __be16 port, __u16 backend)

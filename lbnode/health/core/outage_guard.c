@@ -105,7 +105,7 @@ static struct hf_outage check_pool(const struct hf_health *h, const struct hf_ov
 			keeps_partial |=
 				classify_by_probes(e, pool->config->name, m->name) == DOUBTFUL;
 	}
-	/* A backup stays spare while any regular server is up, even one that lacks a port. */
+	/* A backup does not take over a port that a regular server has open, but that fails. */
 	if (keeps_server || (keeps_backup && !keeps_partial))
 		return (struct hf_outage){ .pool = drains_last_node(h, e) ? pool->config : NULL };
 	return (struct hf_outage){ lost ? pool->config : NULL, lost };

@@ -222,6 +222,40 @@ static uint32_t compute_share(const struct hf_penalty *p, const struct hf_suspec
 	return MAX(p->share, 1 + elapsed_ms * HF_PENALTY_PARTS / s->pool->slow_start_ms);
 }
 
+static bool has_closed_port(const struct hf_penalties *penalties, uint64_t member_key,
+			    const struct hf_report_key *key)
+{
+	const struct hf_penalty *p;
+
+	for (uint32_t n = hf_penalties_find(penalties, member_key, &p); n; n--, p++)
+		if (p->finding.is_port_closed && hf_penalty_is_active(p) &&
+		    hf_report_key_equal(&p->finding.key, key))
+			return true;
+	return false;
+}
+
+/* Rendezvous hashing gives all nodes the same answer, and spreads several members' flows. */
+static uint64_t find_substitute(const struct hf_penalties *penalties, const struct hf_suspect *s,
+				const struct hf_report_key *key)
+{
+	uint64_t best = 0, best_rank = 0;
+
+	for (const struct hf_backend_status *m = s->members; m < s->members + s->member_count;
+	     m++) {
+		const bool is_backup =
+			hf_backend_is_spare(m) && m->full_weight && !s->pool->has_one_active;
+		const uint64_t rank =
+			hf_hash_mix64(m->key ^ s->member->key) >> 1 | (uint64_t)!is_backup << 63;
+
+		if ((m->weight || is_backup) && rank > best_rank &&
+		    !has_closed_port(penalties, m->key, key)) {
+			best = m->member.identity;
+			best_rank = rank;
+		}
+	}
+	return best;
+}
+
 static void update_penalty(const struct hf_penalties *penalties, struct hf_penalty *p,
 			   const struct hf_suspect *s, struct hf_stamp stamp)
 {
@@ -239,6 +273,9 @@ static void update_penalty(const struct hf_penalties *penalties, struct hf_penal
 		penalties->on_change(s, p, old_state);
 	}
 	p->share = compute_share(p, s, stamp);
+	p->substitute = p->finding.is_port_closed && hf_penalty_is_active(p)
+				? find_substitute(penalties, s, &p->finding.key)
+				: 0;
 	p->survives_round = p->state != HF_PENALTY_ENDED || p->share < HF_PENALTY_PARTS ||
 			    seconds_since(p->changed_at, stamp) < QUIET_S;
 }
@@ -333,18 +370,6 @@ static bool start_penalty(struct hf_penalties *penalties, const struct hf_suspec
 	return !candidate.is_pool_wide;
 }
 
-static bool has_closed_port(const struct hf_penalties *penalties, uint64_t member_key,
-			    const struct hf_report_key *key)
-{
-	const struct hf_penalty *p;
-
-	for (uint32_t n = hf_penalties_find(penalties, member_key, &p); n; n--, p++)
-		if (p->finding.is_port_closed && hf_penalty_is_active(p) &&
-		    hf_report_key_equal(&p->finding.key, key))
-			return true;
-	return false;
-}
-
 static void eject_closed_port(struct hf_penalties *penalties, const struct hf_suspect *s,
 			      const struct hf_port *port, struct hf_stamp stamp)
 {
@@ -367,11 +392,11 @@ void hf_penalties_evaluate(struct hf_penalties *penalties, const struct hf_suspe
 	struct hf_evidence e = s->evidence;
 	struct hf_outlier_finding finding;
 
+	for (uint32_t i = 0; s->ports && i < s->ports->count; i++)
+		eject_closed_port(penalties, s, &s->ports->port[i], stamp);
 	for (uint32_t i = find_first_penalty(penalties, member_key);
 	     i < penalties->count && penalties->items[i].member_key == member_key; i++)
 		update_penalty(penalties, &penalties->items[i], s, stamp);
-	for (uint32_t i = 0; s->ports && i < s->ports->count; i++)
-		eject_closed_port(penalties, s, &s->ports->port[i], stamp);
 	if (!is_eligible(s))
 		return;
 	hf_penalties_limit_evidence(penalties, member_key, &e, stamp);
@@ -414,25 +439,32 @@ bool hf_penalties_cover(const struct hf_penalties *penalties, uint64_t member_ke
 {
 	const struct hf_penalty *p;
 
-	for (uint32_t n = hf_penalties_find(penalties, member_key, &p); n; n--)
-		if (covers_service(p++, service))
+	for (uint32_t n = hf_penalties_find(penalties, member_key, &p); n; n--, p++)
+		if (service ? covers_service(p, service) : hf_penalty_is_active(p))
 			return true;
 	return false;
 }
 
+bool hf_penalties_let_serve(const struct hf_penalties *penalties, const struct hf_backend_status *m,
+			    const struct hf_config_service *service)
+{
+	for (uint32_t i = 0; hf_backend_is_spare(m) && i < penalties->count; i++)
+		if (penalties->items[i].substitute == m->member.identity &&
+		    covers_service(&penalties->items[i], service))
+			return true;
+	return m->weight && m->state != HF_USABLE_DOWN &&
+	       !hf_penalties_cover(penalties, m->key, service);
+}
+
 /* Whether clients still come to a closed port: no other backend has it open, or they can't be
  * diverted. */
-static bool keeps_clients(const struct hf_penalties *penalties, const struct hf_suspect *s,
-			  const struct hf_penalty *p)
+static bool keeps_clients(const struct hf_suspect *s, const struct hf_penalty *p)
 {
 	for (uint32_t i = 0; i < s->evidence.service_count; i++)
 		if (hf_service_matches_key(s->evidence.services[i], &p->finding.key) &&
 		    !covers_service(p, s->evidence.services[i]))
 			return true;
-	for (const struct hf_backend_status *m = s->members; m < s->members + s->member_count; m++)
-		if (m->weight && !has_closed_port(penalties, m->key, &p->finding.key))
-			return false;
-	return true;
+	return !p->substitute;
 }
 
 struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *penalties,
@@ -449,8 +481,7 @@ struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *pena
 		if (!hf_penalty_is_active(p))
 			continue;
 		sum.count++;
-		if (p->finding.is_port_closed && s->member->weight &&
-		    keeps_clients(penalties, s, p)) {
+		if (p->finding.is_port_closed && s->member->weight && keeps_clients(s, p)) {
 			sum.keeps_clients = true;
 			sum.example = p;
 		} else if (!sum.example || (p->is_pool_wide && !sum.keeps_clients)) {

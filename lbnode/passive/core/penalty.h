@@ -19,7 +19,9 @@
  * finds the connections that it has redirected. An ENDED penalty still becomes UNDONE if the other
  * backends turn out to be overloaded just after its end.
  *
- * A closed port (ports.h) is EJECTED for as long as it is closed, whatever `passive` says.
+ * A closed port (ports.h) is EJECTED for as long as it is closed, whatever `passive` says. It has a
+ * **substitute**, a member that has not closed that port, for the flows that find no other in the
+ * Maglev table. That is a spare backup only if no member with slots qualifies, and never a standby.
  */
 #ifndef HF_LBNODE_HEALTH_PENALTY_H
 #define HF_LBNODE_HEALTH_PENALTY_H
@@ -45,6 +47,7 @@ struct hf_penalty {
 	enum hf_penalty_state state;
 	/* The backend gets `share` / HF_PENALTY_PARTS of its usual new connections. */
 	uint32_t share;
+	uint64_t substitute; /* its identity, or 0 */
 	/* When the penalty began, and when `state` last changed, by the cluster's clock. */
 	struct hf_stamp started_at, changed_at;
 	/* When the penalty last kept connections from the backend. */
@@ -93,9 +96,15 @@ static inline bool hf_penalty_is_active(const struct hf_penalty *penalty)
 uint32_t hf_penalties_find(const struct hf_penalties *penalties, uint64_t member_key,
 			   const struct hf_penalty **first);
 
-/* Whether an active penalty of the member applies to the whole service. */
+/* Whether an active penalty of the member applies to the whole service. NULL: whether it has any.
+ */
 bool hf_penalties_cover(const struct hf_penalties *penalties, uint64_t member_key,
 			const struct hf_config_service *service);
+
+/* Whether the member is up and gets new flows of this service, by its weight or as a substitute. */
+bool hf_penalties_let_serve(const struct hf_penalties *penalties,
+			    const struct hf_backend_status *member,
+			    const struct hf_config_service *service);
 
 /* Limits the evidence so that old failures can't start a new penalty. For a service with an active
  * penalty, none of it counts. For an ended or undone penalty, only the time since then counts. */

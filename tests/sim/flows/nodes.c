@@ -194,7 +194,7 @@ static void write_backend(struct node *n, uint16_t id)
 	n->maps.backends[id] = hf_backend_entry(record, &source, has_route(n, b) ? b : 0);
 	write_member_states(n, id);
 	if (w.turn % SECONDS(1) == host_of_node(n) % SECONDS(1)) /* each node decides for itself */
-		n->maps.share[id] = w.backend[b].share;
+		n->maps.penalty[id].share = w.backend[b].share;
 }
 
 static void learn_from_board(struct node *n)
@@ -314,7 +314,7 @@ static void start_machine(struct node *n)
 {
 	n->maps.address = ADDRESS_OF(host_of_node(n));
 	for (int id = 0; id < BACKENDS; id++)
-		n->maps.share[id] = NO_PENALTY;
+		n->maps.penalty[id].share = NO_PENALTY;
 	n->maps.is_backend = own_backend(n);
 	n->dataplane = (struct hf_dataplane){ .flows = n->maps.buckets,
 					      .export_states = n->marks,

@@ -122,8 +122,9 @@ static void *look_up(void *map, const void *key)
 		return index < BUCKETS ? &current->buckets[index] : NULL;
 	/* Each penalty holds for a whole pool, so only keys with a protocol have one. */
 	if (map == &penalties)
-		return *(const __u64 *)key >> 48 && current->share[(__u16)index] != NO_PENALTY
-			       ? &current->share[(__u16)index]
+		return *(const __u64 *)key >> 48 &&
+				       current->penalty[(__u16)index].share != NO_PENALTY
+			       ? &current->penalty[(__u16)index]
 			       : NULL;
 	if (map == &nexthops)
 		return find_next_hop(index);
@@ -148,7 +149,7 @@ static void load_variables(const struct xdp_maps *maps)
 	has_direct_backends = has_penalties = false;
 	for (int id = 1; id < BACKENDS; id++) {
 		has_direct_backends |= hf_is_direct(maps->backends[id].encapsulation);
-		has_penalties |= maps->share[id] != NO_PENALTY;
+		has_penalties |= maps->penalty[id].share != NO_PENALTY;
 	}
 }
 

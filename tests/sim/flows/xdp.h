@@ -30,7 +30,7 @@ struct xdp_maps {
 	struct hf_rings *rings;			/* NULL: no agent reads them */
 	uint32_t address;
 	uint32_t visible_before[BACKENDS];
-	uint32_t share[BACKENDS]; /* by penalties */
+	struct hf_penalty_value penalty[BACKENDS];
 	struct hf_ms nodes_changed, agent_seen;
 	bool is_backend;
 	bool have_peers_other_tables[POOLS];

@@ -11,7 +11,7 @@ enum clients { NONE, UNANSWERED, ANSWERED };
 
 static struct hf_penalties penalties;
 static struct hf_config_pool pool;
-static struct hf_backend_status usable[2];
+static struct hf_backend_status usable[3];
 static struct hf_suspect suspect;
 static struct hf_stamp stamp;
 static int changes;
@@ -29,8 +29,10 @@ static int begin(void **state)
 	penalties.count = changes = 0;
 	penalties.on_change = count_change;
 	pool = (struct hf_config_pool){ .name = "web", .passive = HF_CONFIG_PASSIVE_HALF };
-	for (int i = 0; i < 2; i++)
-		usable[i] = (struct hf_backend_status){ .key = i + 1, .weight = 100 };
+	for (int i = 0; i < 3; i++)
+		usable[i] = (struct hf_backend_status){
+			.key = i + 1, .member.identity = i + 1, .weight = 100, .full_weight = 100
+		};
 	suspect = (struct hf_suspect){ &pool, usable, usable, .member_count = 2 };
 	stamp.tenths = 1000;
 	return 0;
@@ -102,7 +104,8 @@ static void a_closed_port_is_out_for_as_long_as_it_is_closed(void **state)
 	assert_int_equal(share_after(200, NONE), 0);
 	assert_int_equal(changes, 1);
 	assert_false(hf_penalties_summarise(&penalties, &suspect).keeps_clients);
-	usable[1].weight = 0;
+	usable[1].weight = usable[1].full_weight = 0;
+	share_after(1, NONE);
 	assert_true(hf_penalties_summarise(&penalties, &suspect).keeps_clients);
 	ports->port[0].state = HF_PORT_OPEN;
 	assert_int_equal(share_after(1, NONE), HF_PENALTY_PARTS);
@@ -113,6 +116,47 @@ static void a_closed_port_is_out_for_as_long_as_it_is_closed(void **state)
 	assert_int_equal(share_after(1, NONE), HF_PENALTY_PARTS);
 	ports->port[ports->count++].answer = HF_PORT_ACCEPTS;
 	assert_int_equal(share_after(1, NONE), 0);
+	free(ports);
+}
+
+static uint64_t next_substitute(void)
+{
+	share_after(1, NONE);
+	return penalties.items[0].substitute;
+}
+
+static void a_spare_backup_serves_a_port_that_all_others_have_closed(void **state)
+{
+	struct hf_member_ports *ports = calloc(1, sizeof(*ports) + sizeof(ports->port[0]));
+	struct hf_config_service https = { .port = 443, .last_port = 443, .protocol = IPPROTO_TCP },
+				 http;
+
+	(void)state;
+	https.vips = (struct hf_prefix){ { { 1 }, 4 }, 32 };
+	http = https;
+	http.port = http.last_port = 80;
+	ports->count = 1;
+	ports->port[0] = (struct hf_port){ hf_service_report_key(&https), .state = HF_PORT_CLOSED };
+	suspect.ports = ports;
+	suspect.member_count = 3;
+	usable[2].weight = 0;
+	assert_int_equal(next_substitute(), 2);
+	assert_false(hf_penalties_let_serve(&penalties, &usable[2], &https));
+
+	usable[1].weight = 0;
+	usable[1].state = HF_USABLE_DRAINED;
+	assert_int_equal(next_substitute(), 3);
+	assert_true(hf_penalties_let_serve(&penalties, &usable[2], &https));
+	assert_false(hf_penalties_let_serve(&penalties, &usable[2], &http));
+	assert_false(hf_penalties_summarise(&penalties, &suspect).keeps_clients);
+
+	pool.has_one_active = true;
+	assert_int_equal(next_substitute(), 0);
+	assert_true(hf_penalties_summarise(&penalties, &suspect).keeps_clients);
+	pool.has_one_active = false;
+	assert_int_equal(next_substitute(), 3);
+	ports->port[0].state = HF_PORT_OPEN;
+	assert_int_equal(next_substitute(), 0);
 	free(ports);
 }
 
@@ -138,6 +182,8 @@ int main(void)
 		cmocka_unit_test_setup(undrain_ends_a_penalty, begin),
 		cmocka_unit_test_setup(half_of_a_pool_stays, begin),
 		cmocka_unit_test_setup(a_closed_port_is_out_for_as_long_as_it_is_closed, begin),
+		cmocka_unit_test_setup(a_spare_backup_serves_a_port_that_all_others_have_closed,
+				       begin),
 		cmocka_unit_test_setup(a_backend_that_serves_udp_is_not_down, begin),
 	};
 
