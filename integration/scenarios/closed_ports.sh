@@ -31,6 +31,8 @@ for vip in $VIP4 "[$VIP6]"; do expect_within 30 "$vip answers" answers "$vip" 1;
 
 # The responders also listen on ports 7 and 53 of all addresses.
 expect "a server's own address has other ports" is_open 192.0.2.21 7
+# The holder of an IPv6 VIP solicits neighbours from that address, and the entries below would misdirect the answers.
+for x in s1 s2; do ip -n $x neighbour replace 2001:db8::50 lladdr 02:00:00:00:00:50 dev eth0; done
 for x in s1 s2; do
     for vip in $VIP4 $VIP6; do
         in_ns client ip neighbour replace "$vip" lladdr "02:00:00:00:00:2${x#s}" dev eth0
