@@ -33,7 +33,7 @@ restart_lbhosts "$NODE_NAMES"
 at_exit 'add_address be2 "$vip" lo 2>/dev/null'
 in_ns be2 ip addr del "$vip/32" dev lo
 expect_within 30 "a backend without the VIP is named" \
-    names_silent "" "pool ipip: backend be2 does not answer new connections"
+    names_silent "" "pool ipip: backend be2 is down for some services.*does not have the VIP"
 
 add_address be2 "$vip" lo
 expect_within 30 "and no longer once it has the VIP" names_none
