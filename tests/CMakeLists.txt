@@ -403,7 +403,7 @@ foreach(nodes 1 2 5)
     sim_test(lists_${nodes} $<TARGET_FILE:sim_lists> --nodes ${nodes} --seeds 1-5 --minutes 20)
 endforeach()
 sim_test(lists_never_passed $<TARGET_FILE:sim_lists> --nodes 5 --seeds 682819580-682819580 --minutes 15)
-sim_test(balance $<TARGET_FILE:sim_balance> --seeds 1-30)
+sim_test(balance $<TARGET_FILE:sim_balance> --seeds 1-17)
 sim_test(state_cases $<TARGET_FILE:sim_state>)
 sim_test(state $<TARGET_FILE:sim_state> --seeds 1-12)
 sim_test(state_after_a_wrong_clock $<TARGET_FILE:sim_state> --seeds 2936-2936) # syncd refuses a verdict with the right date

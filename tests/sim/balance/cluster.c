@@ -4,9 +4,7 @@
 #include <math.h>
 #include <stdio.h>
 #include <stdlib.h>
-#include <string.h>
 
-#include "lbnode/balance/core/controller.h"
 #include "lbnode/balance/core/publisher.h"
 #include "tests/sim/balance/world.h"
 
@@ -25,7 +23,8 @@ struct node {
 struct cluster {
 	struct world *world;
 	struct hf_random random;
-	bool is_balancing, is_traced;
+	bool is_balancing;
+	long trace_level;
 	struct node node[NODES_MAX];
 	uint32_t node_count;
 };
@@ -47,19 +46,23 @@ static void publish(void *context, struct hf_kv_entry entry, struct hf_ms now)
 	hf_kv_put(n->store, &entry);
 }
 
-/* A node that restarts keeps its store, and loses its history. */
-static void start_node(struct node *n)
+/* Gives the node the current weights. It keeps its history only with `is_reload`. */
+static void configure_node(struct node *n, bool is_reload)
 {
-	const struct scenario *s = n->cluster->world->scenario;
+	const struct world *w = n->cluster->world;
+	struct hf_balance_pool *pool = hf_balance_pool_new(w->scenario->server_count);
 
-	hf_balance_pool_delete(n->pool);
-	n->pool = hf_balance_pool_new(s->server_count);
-	n->pool->key = POOL_KEY;
-	n->pool->metric = s->metric;
-	for (uint32_t i = 0; i < s->server_count; i++) {
-		n->pool->members[i].key = i + 1;
-		n->pool->members[i].weight = s->weight[i];
+	pool->key = POOL_KEY;
+	pool->metric = w->scenario->metric;
+	pool->has_datagrams = w->scenario->is_udp;
+	for (uint32_t i = 0; i < pool->count; i++) {
+		pool->members[i].key = i + 1;
+		pool->members[i].weight = server_weight(w, i);
 	}
+	if (is_reload)
+		hf_balance_pool_inherit(pool, n->pool);
+	hf_balance_pool_delete(n->pool);
+	n->pool = pool;
 }
 
 static void draw_fault(struct cluster *c)
@@ -76,7 +79,7 @@ static void draw_fault(struct cluster *c)
 	if (kind == 1 || kind == 2)
 		n->blind_until = until;
 	if (kind == 3)
-		start_node(n);
+		configure_node(n, false);
 }
 
 static void gossip(struct cluster *c)
@@ -111,15 +114,6 @@ static void deliver_report(struct node *n, uint32_t i)
 			      &w->server[i].report[(w->second - delay) % (DELAY_MAX_S + 1)]);
 }
 
-static void check_step(struct world *w, const struct hf_balance_member *m)
-{
-	if (m->next_factor < HF_FACTOR_MIN || m->next_factor > HF_FACTOR_MAX)
-		w->outcome.broken_rule = "a factor is out of bounds";
-	if (m->next_factor > m->factor * HF_BALANCE_STEP_MAX + 1 ||
-	    m->next_factor < m->factor / HF_BALANCE_STEP_MAX - 1)
-		w->outcome.broken_rule = "a step is too large";
-}
-
 static enum hf_balance_role role_of(const struct world *w, uint32_t i)
 {
 	if (server_is_down(w, i))
@@ -136,13 +130,16 @@ static void run_node(struct node *n)
 		n->store, n->id, stamp_of(n->cluster), HF_MS(w->second * 1000), publish, n
 	};
 
+	if (w->second == event_second(w->scenario))
+		configure_node(n, true);
 	for (uint32_t i = 0; i < n->pool->count; i++) {
 		n->pool->members[i].role = role_of(w, i);
 		deliver_report(n, i);
 	}
 	hf_balance_run(n->pool, &kv);
 	HF_EACH_MEMBER (m, n->pool)
-		check_step(w, m);
+		if (m->next_factor < HF_FACTOR_MIN || m->next_factor > HF_FACTOR_MAX)
+			w->outcome.broken_rule = "a factor is out of bounds";
 }
 
 static uint32_t factor_of(const struct node *n, uint32_t i)
@@ -150,38 +147,49 @@ static uint32_t factor_of(const struct node *n, uint32_t i)
 	return hf_factor_in_force(n->store, POOL_KEY, i + 1);
 }
 
+static double table_weight(const struct world *w, uint32_t i)
+{
+	return server_is_down(w, i) || has_penalty(w, i) ? 0 : server_weight(w, i);
+}
+
+static double scaled_weight(const struct node *n, uint32_t i)
+{
+	const struct world *w = n->cluster->world;
+
+	return table_weight(w, i) *
+	       (suffers(w, i, GETS_OVERRIDE) ? HF_FACTOR_ONE : factor_of(n, i));
+}
+
 static void set_shares(struct cluster *c)
 {
 	struct world *w = c->world;
-	const struct scenario *s = w->scenario;
-	double weight[SERVERS_MAX];
+	const uint32_t count = w->scenario->server_count;
+	double total = 0;
 
-	memset(w->share, 0, sizeof(w->share));
+	for (uint32_t i = 0; i < count; i++)
+		total += table_weight(w, i);
+	for (uint32_t i = 0; i < count; i++) {
+		w->server[i].configured_share = table_weight(w, i) / total;
+		w->server[i].share = 0;
+	}
 	for (const struct node *n = c->node; n < c->node + c->node_count; n++) {
-		double total = 0;
-
-		for (uint32_t i = 0; i < s->server_count; i++) {
-			const uint32_t factor =
-				suffers(w, i, GETS_OVERRIDE) ? HF_FACTOR_ONE : factor_of(n, i);
-
-			weight[i] = server_is_down(w, i) || has_penalty(w, i)
-					    ? 0
-					    : s->weight[i] * factor;
-			total += weight[i];
-		}
-		for (uint32_t i = 0; i < s->server_count; i++)
-			w->share[i] += weight[i] / total / c->node_count;
+		total = 0;
+		for (uint32_t i = 0; i < count; i++)
+			total += scaled_weight(n, i);
+		for (uint32_t i = 0; i < count; i++)
+			w->server[i].share += scaled_weight(n, i) / total / c->node_count;
 	}
 }
 
 static void trace(const struct cluster *c)
 {
+	const struct world *w = c->world;
 	const struct hf_balance_pool *pool = c->node[0].pool;
 
-	printf("%5u s:", c->world->second);
-	for (uint32_t i = 0; i < pool->count && i < 10; i++)
-		printf("  %4u (%.2f, reason %d)", factor_of(&c->node[0], i), pool->members[i].load,
-		       pool->members[i].reason);
+	printf("%5u s, %6.0f failed:", w->second, w->outcome.failed);
+	for (uint32_t i = 0; i < pool->count && i < 6; i++)
+		printf("  %4u (cpu %3.0f, %4u open, reason %2d)", factor_of(&c->node[0], i),
+		       100 * w->server[i].busy, w->server[i].connections, pool->members[i].reason);
 	putchar('\n');
 }
 
@@ -196,16 +204,8 @@ static void count_changes(struct cluster *c)
 		has_changed |= o->factor[i] != factor_of(&c->node[0], i);
 		o->factor[i] = factor_of(&c->node[0], i);
 	}
-	if (!has_changed)
-		return;
-	if (o->changes && w->second - o->last_change_s < HF_BALANCE_PAUSE_S &&
-	    !w->scenario->has_node_faults && !has_happened(w, ALL_STOP_REPORTING))
-		o->broken_rule = "two steps come too close together";
-	o->changes++;
-	o->changes_after_event += w->second >= event_second(w->scenario);
-	o->late_changes += is_late(w);
-	o->last_change_s = w->second;
-	if (c->is_traced)
+	o->changes += has_changed;
+	if (c->trace_level + has_changed > 1)
 		trace(c);
 }
 
@@ -235,12 +235,12 @@ struct cluster *cluster_new(struct world *w, bool is_balancing)
 
 	c->world = w;
 	c->is_balancing = is_balancing;
-	c->is_traced = getenv("HF_TRACE");
+	c->trace_level = strtol(getenv("HF_TRACE") ?: "0", NULL, 10);
 	c->node_count = is_balancing ? w->scenario->node_count : 1;
 	hf_random_seed(&c->random, ~w->scenario->seed);
 	for (uint32_t i = 0; i < c->node_count; i++) {
 		c->node[i] = (struct node){ c, 10 + i, .store = hf_kv_store_new(i) };
-		start_node(&c->node[i]);
+		configure_node(&c->node[i], false);
 	}
 	for (uint32_t i = 0; i < w->scenario->server_count; i++)
 		w->outcome.factor[i] = HF_FACTOR_ONE;

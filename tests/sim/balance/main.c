@@ -4,7 +4,7 @@
  *
  *	sim_balance --seeds A-B | --draw COUNT
  *
- * With HF_TRACE=1, it prints each change of the factors.
+ * With HF_TRACE=1, it prints each change of the factors, and with HF_TRACE=2 each second.
  */
 #include <stdio.h>
 #include <string.h>
@@ -12,36 +12,39 @@
 #include "tests/sim/balance/world.h"
 #include "tests/sim/seeds.h"
 
-static void simulate(struct world *w, const struct scenario *scenario, bool is_balancing)
+struct outcome simulate(const struct scenario *scenario, bool is_balancing, uint64_t clients)
 {
+	static struct world w;
 	struct cluster *cluster;
 
-	*w = (struct world){ .scenario = scenario };
-	hf_random_seed(&w->random, scenario->seed + 1);
-	cluster = cluster_new(w, is_balancing);
-	servers_start(w);
-	for (; w->second < scenario->seconds; w->second++) {
+	memset(&w, 0, sizeof(w));
+	w.scenario = scenario;
+	cluster = cluster_new(&w, is_balancing);
+	servers_start(&w, clients);
+	for (; w.second < scenario->seconds; w.second++) {
 		cluster_run_second(cluster);
-		servers_run_second(w);
+		servers_run_second(&w);
 	}
 	cluster_delete(cluster);
+	return w.outcome;
 }
 
 /* Returns the rule that the seed breaks, or NULL. */
 static const char *run_seed(uint64_t seed)
 {
 	static struct scenario scenario;
-	static struct world balanced, fixed;
-	const struct outcome *b = &balanced.outcome, *f = &fixed.outcome;
+	struct outcome balanced, fixed;
+	bool needs_exception = false;
 	const char *broken;
 
 	draw_scenario(&scenario, seed);
-	simulate(&balanced, &scenario, true);
-	simulate(&fixed, &scenario, false);
-	broken = find_broken_rule(&scenario, b, f);
+	balanced = simulate(&scenario, true, 0);
+	fixed = simulate(&scenario, false, 0);
+	broken = find_broken_rule(&scenario, &balanced, &fixed, &needs_exception);
 	print_scenario(&scenario);
-	printf(": lost %.2f %% (fixed: %.2f %%), %u changes (%u late)%s%s\n",
-	       100 * b->lost / b->offered, 100 * f->lost / f->offered, b->changes, b->late_changes,
+	printf(": %.2f %% fail (fixed: %.2f %%), %u changes%s%s%s\n",
+	       100 * balanced.failed / balanced.offered, 100 * fixed.failed / fixed.offered,
+	       balanced.changes, needs_exception ? ", by the exception" : "",
 	       broken ? ": FAILED: " : "", broken ?: "");
 	return broken;
 }

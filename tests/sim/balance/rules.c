@@ -1,177 +1,110 @@
 // SPDX-License-Identifier: BSD-2-Clause
-/* The rules that compare a balanced run with the same scenario under fixed weights. */
+/*
+ * The rule: in each seed, no more requests fail with `balance` than with fixed weights, beyond the
+ * margin for chance. It has one exception. The other checks keep a controller from meeting the rule
+ * by doing nothing, or by never coming to rest.
+ */
 #include <math.h>
 
-#include "lbnode/balance/core/measure.h"
 #include "tests/sim/balance/world.h"
 
-/* The two runs draw different clients, so their losses differ by chance: by this part of the loss,
- * and by this part of all work. */
-#define LOSS_TOLERANCE	  0.05
-#define OFFERED_TOLERANCE 0.004
-/* In an overloaded pool, a member that was lowered is not raised again until it is nearly idle. */
-#define OVERLOAD_TOLERANCE 0.02
+/* Chance is measured, by running the fixed weights with other arrival times. The margin is some
+ * standard deviations above their mean, and a floor for failures that are too rare to show. */
+#define CHANCE_RUNS	  10
+#define CHANCE_DEVIATIONS 4
+#define CHANCE_PART	  0.002 /* of all requests */
 
-static bool has_liars(const struct scenario *s)
+/*
+ * The exception: no controller can tell an error answer from a good one, because lbhost does not
+ * read answers, nor see what becomes of datagrams. A relieved server needs some idle time, and the
+ * clients that are moved to give it that time may get errors. They are excused, up to this part of
+ * what the relieved servers served.
+ */
+#define HEADROOM_PART 0.25
+
+#define CHANGE_EVERY_S 10 /* on average, at most */
+
+static double find_allowed_failures(const struct scenario *s, const struct outcome *fixed)
 {
-	return s->event == LIES_LOW || s->event == LIES_HIGH;
-}
+	double sum = fixed->failed, squares = sum * sum, variance;
 
-/* Whether all servers work and report in the last third. */
-static bool ends_healthy(const struct scenario *s)
-{
-	return s->event == NO_EVENT || s->event == RESTARTS;
-}
+	for (uint64_t clients = 1; clients < CHANCE_RUNS; clients++) {
+		const double failed = simulate(s, false, clients).failed;
 
-/* The manual warns of this: as many long connections as the others have overload a small server. */
-static bool refills_small_server(const struct scenario *s)
-{
-	return s->metric == HF_CONFIG_BALANCE_CONNECTIONS && s->lifetime_s &&
-	       s->event == RESTARTS && s->hardware != EQUAL && s->hardware != WEIGHTED;
-}
-
-static bool ends_at_capacity(const struct scenario *s)
-{
-	double before = 0, after = 0;
-
-	for (uint32_t i = 0; i < s->server_count; i++) {
-		before += s->capacity[i];
-		after += s->capacity[i] / (s->event == SLOWS_DOWN && s->is_victim[i] ? 2 : 1);
+		sum += failed;
+		squares += failed * failed;
 	}
-	return s->utilisation * before >= 0.95 * after;
+	variance = fmax(squares - sum * sum / CHANCE_RUNS, 0) / (CHANCE_RUNS - 1);
+	return sum / CHANCE_RUNS + CHANCE_DEVIATIONS * sqrt(variance) +
+	       CHANCE_PART * fixed->offered;
 }
 
-/* A server that has earned a raised factor and then slows down is overloaded until its factor has
- * followed. So in that case only the last third counts. */
 static bool is_worse(const struct scenario *s, const struct outcome *balanced,
-		     const struct outcome *fixed)
+		     const struct outcome *fixed, bool *needs_exception)
 {
-	const bool only_late = s->event == SLOWS_DOWN;
-	const double lost =
-		(only_late ? 3 * balanced->late_lost : balanced->lost) / balanced->offered;
-	const double limit = (only_late ? 3 * fixed->late_lost : fixed->lost) / fixed->offered;
-	/* The number of requests is a matter of chance, too. */
-	const double noise = s->lifetime_s ? 0 : 4 / sqrt(fixed->offered / (only_late ? 3 : 1));
+	double excess;
 
-	return lost > limit * (1 + LOSS_TOLERANCE) + noise +
-			      (ends_at_capacity(s) ? OVERLOAD_TOLERANCE : OFFERED_TOLERANCE);
-}
-
-static double busy_spread(const struct scenario *s, const struct outcome *o)
-{
-	double low = 1, high = 0;
-
-	for (uint32_t i = 0; i < s->server_count; i++) {
-		low = fmin(low, o->late_busy[i]);
-		high = fmax(high, o->late_busy[i]);
-	}
-	return high - low;
-}
-
-static double connections_ratio(const struct scenario *s, const struct outcome *o)
-{
-	double low = INFINITY, high = 0;
-
-	for (uint32_t i = 0; i < s->server_count; i++) {
-		low = fmin(low, o->late_connections[i] + 1);
-		high = fmax(high, o->late_connections[i] + 1);
-	}
-	return high / low;
-}
-
-static bool keeps_factor_of_victim(const struct scenario *s, const struct outcome *o)
-{
-	for (uint32_t i = 0; i < s->server_count; i++)
-		if ((s->is_victim[i] || s->event == ALL_STOP_REPORTING) &&
-		    o->factor[i] != HF_FACTOR_ONE)
-			return true;
+	if (balanced->failed <= fixed->failed)
+		return false;
+	excess = balanced->failed - find_allowed_failures(s, fixed);
+	if (excess > fmin(balanced->moved_errors, HEADROOM_PART * balanced->served_by_lowered))
+		return true;
+	*needs_exception = excess > 0;
 	return false;
 }
 
-static const char *check_victims(const struct scenario *s, const struct outcome *balanced,
-				 const struct outcome *fixed)
+static bool has_job(const struct scenario *s)
 {
-	const double share = balanced->late_victim_share, configured = fixed->late_victim_share;
-
-	switch (s->event) {
-	case FAILS_FAST:
-	case REFUSES:
-		/* Clients that the others can't serve are lost anyway. */
-		if (share > configured * 1.05 && balanced->late_lost > fixed->late_lost * 1.03)
-			return "a failing server attracts clients";
-		return NULL;
-	case LIES_LOW:
-		return share > 1.05 * fmin(2 * configured, configured + 0.6 * (1 - configured))
-			       ? "a liar takes the pool"
-			       : NULL;
-	case STOPS_REPORTING:
-	case ALL_STOP_REPORTING:
-	case GETS_OVERRIDE:
-		return keeps_factor_of_victim(s, balanced) ? "a weight does not return" : NULL;
-	case RESTARTS:
-		/* A heavy server may have nearly all new connections already. */
-		if (s->metric != HF_CONFIG_BALANCE_CONNECTIONS || s->lifetime_s < 3600 ||
-		    s->utilisation * s->unit < 500 || s->hardware == WEIGHTED)
-			return NULL;
-		return balanced->refill < fixed->refill * 1.15 ? "a server is not refilled" : NULL;
-	default:
-		return NULL;
-	}
+	return s->event == GETS_IDLE_JOB || s->event == GETS_BUSY_JOB;
 }
 
-/*
- * A small pool under steady load makes a last correction or two. In other pools, some member is
- * always at the edge of its band, or of its capacity. Those must keep to their long-run rate of
- * steps, apart from one burst. Without any limit, there would be ten times that rate.
- */
-static uint32_t late_changes_allowed(const struct scenario *s)
-{
-	if (s->event == NO_EVENT && !s->lifetime_s && s->utilisation < 1 && s->server_count <= 10)
-		return 6;
-	return event_second(s) / HF_BALANCE_SLOW_PAUSE_S + HF_BALANCE_STEPS_MAX;
-}
-
-static const char *check_changes(const struct scenario *s, const struct outcome *o)
+/* Whether the server has no reason for a factor at the end. */
+static bool ends_without_reason(const struct scenario *s, uint32_t server)
 {
 	const bool is_even = s->hardware == EQUAL || s->hardware == WEIGHTED;
-	const bool has_queues = !s->lifetime_s && !s->workers;
 
-	if (has_queues && s->utilisation < 0.05 && !has_liars(s) && o->changes)
-		return "an idle pool changes its table";
-	/* The queues of an overloaded pool fill at different times, which looks uneven at first. */
-	if (s->event == NO_EVENT && is_even &&
-	    (s->utilisation > 1 ? o->late_changes : o->changes) > 3 + s->server_count / 50)
-		return "an even pool changes its table";
-	if (s->event == TRAFFIC_STOPS && has_queues && o->late_changes)
-		return "a pool that has become idle changes its table";
-	return o->late_changes > late_changes_allowed(s) ? "the table does not settle" : NULL;
+	if (s->event == STOPS_REPORTING || s->event == GETS_OVERRIDE)
+		return s->machine[server].is_victim;
+	if (s->event == ALL_STOP_REPORTING)
+		return true;
+	if (s->lifetime_s || s->utilisation > 0.6)
+		return false;
+	return s->event == ALL_BECOME_EQUAL || s->event == ALL_GET_EDITED ||
+	       (is_even && s->event == NO_EVENT) ||
+	       (s->traffic == LULL && !has_job(s) && s->event != REFUSES_HALF);
 }
 
-static const char *check_result(const struct scenario *s, const struct outcome *o)
+/* Whether a few servers lack processor time, their clients wait, and the others have room. */
+static bool needs_relief(const struct scenario *s)
 {
-	/* Connections of an hour have not all been replaced by the end of a run. */
-	if (!ends_healthy(s) || s->utilisation < 0.3 || s->utilisation > 1 || s->lifetime_s >= 3600)
-		return NULL;
-	if (s->metric == HF_CONFIG_BALANCE_CPU && s->hardware != WEIGHTED &&
-	    busy_spread(s, o) > (s->lifetime_s ? 0.3 : 0.2))
-		return "the loads stay uneven";
-	if (s->workers && s->hardware != WEIGHTED &&
-	    connections_ratio(s, o) > (s->workers < 100 ? 2.5 : 1.8))
-		return "the connections stay uneven";
-	/* Equal numbers of long connections don't spare a slow server. */
-	if (s->metric == HF_CONFIG_BALANCE_CONNECTIONS && s->lifetime_s)
-		return NULL;
-	return o->late_lost > o->offered / 3 * 0.005 ? "clients still fail" : NULL;
+	return (s->hardware == FEW_SLOW || s->hardware == FEW_SMALL) && s->limit > 2 &&
+	       s->event == NO_EVENT && !s->lifetime_s && s->overflow < REFUSES &&
+	       s->utilisation <= 0.7;
+}
+
+/* Whether a small pool with room has a server that has lost many connections. */
+static bool needs_refill(const struct scenario *s)
+{
+	return s->metric == HF_CONFIG_BALANCE_CONNECTIONS && s->lifetime_s > 600 &&
+	       s->event == RESTARTS && s->traffic == STEADY && s->hardware == EQUAL &&
+	       s->server_count <= 4 && s->utilisation >= 0.4 && s->utilisation <= 0.6 &&
+	       s->unit * fmin(s->limit, 1) > 1000;
 }
 
 const char *find_broken_rule(const struct scenario *s, const struct outcome *balanced,
-			     const struct outcome *fixed)
+			     const struct outcome *fixed, bool *needs_exception)
 {
 	if (balanced->broken_rule)
 		return balanced->broken_rule;
-	/* A lie that is believed does harm. Only its extent is limited. */
-	if (!has_liars(s) && !refills_small_server(s) && is_worse(s, balanced, fixed))
-		return "more is lost than with fixed weights";
-	return check_victims(s, balanced, fixed)
-		       ?: check_changes(s, balanced) ?: check_result(s, balanced);
+	if (is_worse(s, balanced, fixed, needs_exception))
+		return "more requests fail than with fixed weights";
+	for (uint32_t i = 0; i < s->server_count; i++)
+		if (ends_without_reason(s, i) && balanced->factor[i] != HF_FACTOR_ONE)
+			return "a factor outlives its reason";
+	if (needs_relief(s) &&
+	    balanced->late_failed > fixed->late_failed / 2 + CHANCE_PART * fixed->offered)
+		return "a server is not relieved";
+	if (needs_refill(s) && balanced->refill < fixed->refill * 1.1)
+		return "a server is not refilled";
+	return balanced->changes > s->seconds / CHANGE_EVERY_S ? "the table does not settle" : NULL;
 }

@@ -1,18 +1,22 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /*
- * Clients arrive at random. A short connection is one request to an M/M/1 queue, and is lost if it
- * would wait beyond its timeout. A long one keeps its server busy while it lasts, and the work
- * beyond a server's capacity is lost. A server with many workers has no queue, and loses nothing.
+ * Clients arrive at random. A short connection is one request, which needs a worker and processor
+ * time, and fails if its client's patience ends first. A lasting one keeps its server busy. It
+ * fails if it is turned away, or by the part of its life in which the server can't keep up.
  */
 #include <math.h>
 
 #include "tests/sim/balance/world.h"
 
-#define ERROR_COST	0.05 /* of an answer's cost */
-#define BACKGROUND_CPU	0.02 /* at most; drawn each second */
-#define PENALTY_AFTER_S 5
-#define PENALTY_S	12
-#define RESTART_S	20
+#define ERROR_COST	 0.1  /* of an answer's cost */
+#define BACKGROUND_CPU	 0.02 /* at most; drawn each second */
+#define BACKLOG		 511  /* requests that can wait, on a server without a limit */
+#define QUEUE_PER_WORKER 3    /* the same, with a limit */
+#define RESTART_S	 10
+#define RECONNECT_S	 4 /* clients that have lost their connections return within this time */
+#define PENALTY_AFTER_S	 3
+#define PENALTY_S	 12
+#define NO_PENALTY_S	 600 /* after one that has made others fail */
 
 static uint32_t draw_poisson(struct hf_random *random, double mean)
 {
@@ -30,21 +34,44 @@ static uint32_t draw_poisson(struct hf_random *random, double mean)
 	return count;
 }
 
-/* Returns the pool's new connections a second. */
-static double pool_rate(const struct world *w)
+static double speed_of(const struct world *w, uint32_t i)
+{
+	if (has_happened(w, ALL_BECOME_EQUAL))
+		return 1;
+	return w->scenario->machine[i].speed / (suffers(w, i, SLOWS_DOWN) ? 2 : 1);
+}
+
+/* Returns what the server's processors can do, in requests a second or in connections. */
+static double processors_of(const struct world *w, uint32_t i)
+{
+	const struct machine *m = &w->scenario->machine[i];
+	const double size = has_happened(w, ALL_BECOME_EQUAL) ? m->weight / 100.0 : m->size;
+
+	return w->scenario->unit * size * speed_of(w, i) / (suffers(w, i, GETS_BUSY_JOB) ? 2 : 1);
+}
+
+/* Returns the server's number of workers, or its limit of lasting connections. */
+static uint32_t limit_of(const struct world *w, uint32_t i)
 {
 	const struct scenario *s = w->scenario;
-	double capacity = 0;
 
-	for (uint32_t i = 0; i < s->server_count; i++)
-		capacity += s->capacity[i] * s->unit;
-	return capacity * s->utilisation / (s->lifetime_s ?: 1) /
-	       (has_happened(w, TRAFFIC_STOPS) ? 20 : 1);
+	return lround(s->limit * s->unit * (s->lifetime_s ? 1 : s->service_s) *
+		      s->machine[i].weight / 100);
 }
 
 static double capacity_of(const struct world *w, uint32_t i)
 {
-	return w->scenario->capacity[i] * w->scenario->unit / (suffers(w, i, SLOWS_DOWN) ? 2 : 1);
+	const struct scenario *s = w->scenario;
+
+	return fmin(processors_of(w, i),
+		    limit_of(w, i) * (s->lifetime_s ? 1 : speed_of(w, i) / s->service_s));
+}
+
+uint32_t server_weight(const struct world *w, uint32_t i)
+{
+	if (has_happened(w, ALL_GET_EDITED))
+		return lround(100 * capacity_of(w, i) / w->scenario->unit);
+	return w->scenario->machine[i].weight / (suffers(w, i, GETS_EDITED) ? 2 : 1);
 }
 
 bool server_is_down(const struct world *w, uint32_t i)
@@ -52,177 +79,249 @@ bool server_is_down(const struct world *w, uint32_t i)
 	return suffers(w, i, RESTARTS) && w->second < event_second(w->scenario) + RESTART_S;
 }
 
-static void count_work(struct world *w, double offered, double lost)
+static struct second *current_second(struct world *w, uint32_t i)
 {
-	w->outcome.offered += offered;
-	w->outcome.lost += lost;
-	w->outcome.late_lost += is_late(w) ? lost : 0;
+	return &w->server[i].second[w->second % HF_LOAD_YOUNG_S];
 }
 
-/* Each event is an arrival or, if the server is busy, the end of a request. */
-static void run_queue(struct world *w, uint32_t i, double rate, uint32_t *arrived, uint32_t *failed)
+static void turn_away(struct world *w, uint32_t i, uint32_t count)
+{
+	struct second *now = current_second(w, i);
+
+	if (w->scenario->overflow == REFUSES)
+		now->refused += count;
+	else if (w->scenario->overflow == ANSWERS_503)
+		now->errors += count;
+	else
+		now->timeouts += count;
+}
+
+static void expire_requests(struct world *w, uint32_t i, double time)
 {
 	struct server *s = &w->server[i];
-	const double capacity = capacity_of(w, i);
-	const uint32_t events = draw_poisson(&w->random, rate + capacity);
-	const uint32_t limit = capacity * w->scenario->timeout_s;
-	uint32_t busy = 0;
+
+	for (; s->waiting < s->end &&
+	       s->arrival[s->waiting % REQUESTS_MAX] + w->scenario->patience_s < time;
+	     s->waiting++)
+		current_second(w, i)->timeouts++;
+	if (w->scenario->overflow != WASTES_WORK)
+		s->first = s->waiting;
+}
+
+static void finish_request(struct world *w, uint32_t i)
+{
+	struct server *s = &w->server[i];
+
+	if (s->first++ < s->waiting)
+		return;
+	s->waiting++;
+	current_second(w, i)->served++;
+}
+
+/* Each event is an arrival, or the end of the oldest request. */
+static void run_requests(struct world *w, uint32_t i, double rate)
+{
+	struct server *s = &w->server[i];
+	const uint32_t workers = limit_of(w, i);
+	const uint32_t most =
+		workers + (w->scenario->overflow < REFUSES ? BACKLOG : QUEUE_PER_WORKER * workers);
+	const double processors = processors_of(w, i), capacity = capacity_of(w, i);
+	const double per_worker = speed_of(w, i) / w->scenario->service_s;
+	const uint32_t events = draw_poisson(&s->random, rate + capacity);
+	double work = 0;
 
 	for (uint32_t n = 0; n < events; n++) {
-		busy += s->connections > 0;
-		if (draw_fraction(&w->random) * (rate + capacity) < rate) {
-			++*arrived;
-			*failed += s->connections >= limit;
-			s->connections += s->connections < limit;
-		} else if (s->connections) {
-			s->connections--;
-		}
+		const double time = w->second + (double)n / events;
+		const double drawn = draw_fraction(&s->random) * (rate + capacity);
+		double pace;
+
+		expire_requests(w, i, time);
+		pace = fmin((s->end - s->first) * per_worker, capacity);
+		work += pace / events;
+		current_second(w, i)->arrived += drawn < rate;
+		if (drawn < rate && s->end - s->first >= most)
+			turn_away(w, i, 1);
+		else if (drawn < rate)
+			s->arrival[s->end++ % REQUESTS_MAX] = time;
+		else if (drawn < rate + pace)
+			finish_request(w, i);
 	}
-	s->busy = (double)busy / fmax(events, 1);
-	count_work(w, *arrived, *failed);
+	s->busy = work / processors;
+	s->connections = s->end - s->waiting;
 }
 
-static void run_workers(struct world *w, uint32_t i, double rate, uint32_t *arrived)
+static void count_failures(struct world *w, double count)
+{
+	w->outcome.failed += count;
+	w->outcome.late_failed += is_late(w) ? count : 0;
+}
+
+static void run_lasting(struct world *w, uint32_t i, double rate)
+{
+	struct server *s = &w->server[i];
+	struct second *now = current_second(w, i);
+	const double lifetime_s = w->scenario->lifetime_s, processors = processors_of(w, i);
+
+	s->connections -=
+		fmin(draw_poisson(&s->random, s->connections / lifetime_s), s->connections);
+	now->arrived = draw_poisson(&s->random, rate);
+	now->served = fmin(now->arrived, limit_of(w, i) - s->connections);
+	turn_away(w, i, now->arrived - now->served);
+	s->connections += now->served;
+	s->busy = s->connections / processors * (0.95 + 0.1 * draw_fraction(&s->random));
+	count_failures(w, fmax(s->connections - processors, 0) / lifetime_s);
+}
+
+static void drop_connections(struct world *w, uint32_t i)
 {
 	struct server *s = &w->server[i];
 
-	*arrived = draw_poisson(&w->random, rate);
-	s->busy = fmin(rate / capacity_of(w, i), 1);
-	s->connections = draw_poisson(
-		&w->random,
-		w->scenario->workers * rate / capacity_of(w, i) *
-			(w->scenario->hardware == WEIGHTED ? w->scenario->capacity[i] : 1));
-	count_work(w, *arrived, 0);
+	if (w->scenario->lifetime_s)
+		w->reconnecting += s->connections;
+	s->connections = 0;
+	s->first = s->waiting = s->end;
 }
 
-static void run_sessions(struct world *w, uint32_t i, double rate, uint32_t *arrived)
+static void run_failing_fast(struct world *w, uint32_t i, double rate)
 {
 	struct server *s = &w->server[i];
-	const double capacity = capacity_of(w, i);
-	const uint32_t ended = draw_poisson(&w->random, s->connections / w->scenario->lifetime_s);
+	struct second *now = current_second(w, i);
 
-	*arrived = draw_poisson(&w->random, rate);
-	s->connections += *arrived - (ended < s->connections ? ended : s->connections);
-	s->busy = fmin(s->connections / capacity * (0.95 + 0.1 * draw_fraction(&w->random)), 1);
-	count_work(w, s->connections, fmax(s->connections - capacity, 0));
-}
-
-/* Returns the number of clients that get an error or a refusal, and counts their work as lost. */
-static uint32_t lose_clients(struct world *w, double rate)
-{
-	const uint32_t count = draw_poisson(&w->random, rate);
-	const double work = count * (w->scenario->lifetime_s ?: 1);
-
-	count_work(w, work, work);
-	return count;
-}
-
-static void run_failing_fast(struct world *w, uint32_t i, double rate, uint32_t *arrived)
-{
-	struct server *s = &w->server[i];
-
-	*arrived = lose_clients(w, rate);
-	s->busy = fmin(*arrived * ERROR_COST / capacity_of(w, i), 1);
-	s->connections = draw_poisson(&w->random, s->busy);
+	now->arrived = now->errors = draw_poisson(&s->random, rate);
+	s->busy = now->arrived * ERROR_COST / processors_of(w, i);
+	s->connections = draw_poisson(&s->random, rate * ERROR_COST * w->scenario->service_s);
 }
 
 static void run_server(struct world *w, uint32_t i, double rate)
 {
-	struct server *s = &w->server[i];
-	const uint32_t at = w->second % HF_LOAD_YOUNG_S;
+	struct second *now = current_second(w, i);
 	uint32_t refused = 0;
 
-	s->arrived[at] = s->failed[at] = 0;
-	if (server_is_down(w, i))
-		s->connections = 0;
-	if (suffers(w, i, REFUSES))
-		refused = lose_clients(w, rate /= 2);
+	*now = (struct second){ .arrived = 0 };
+	if (suffers(w, i, REFUSES_HALF))
+		refused = draw_poisson(&w->server[i].random, rate /= 2);
 	if (suffers(w, i, FAILS_FAST))
-		run_failing_fast(w, i, rate, &s->arrived[at]);
+		run_failing_fast(w, i, rate);
 	else if (w->scenario->lifetime_s)
-		run_sessions(w, i, rate, &s->arrived[at]);
-	else if (w->scenario->workers)
-		run_workers(w, i, rate, &s->arrived[at]);
+		run_lasting(w, i, rate);
 	else
-		run_queue(w, i, rate, &s->arrived[at], &s->failed[at]);
-	s->arrived[at] += refused;
-	s->refused[at] = refused;
-}
-
-/* A liar reports a constant that is just plausible, or a great overload. */
-static void falsify_report(const struct world *w, uint32_t i, struct hf_load_sample *report)
-{
-	const struct scenario *s = w->scenario;
-	const double part = suffers(w, i, LIES_LOW) ? 0.4 : 10;
-	const double usual = s->lifetime_s ? s->utilisation * s->unit : 4;
-
-	report->cpu = fmin(part * s->utilisation, 1);
-	report->connections = ceil(part * usual);
-	report->young = fmin(report->young + 1, report->connections);
-	report->timeouts = 0;
+		run_requests(w, i, rate);
+	now->arrived += refused;
+	now->refused += refused;
 }
 
 static void write_report(struct world *w, uint32_t i)
 {
 	struct server *s = &w->server[i];
 	struct hf_load_sample *report = &s->report[w->second % (DELAY_MAX_S + 1)];
+	const bool has_job = suffers(w, i, GETS_IDLE_JOB) || suffers(w, i, GETS_BUSY_JOB);
+	uint32_t accepted = 0;
 
 	*report = (struct hf_load_sample){
-		.cpu = fmin(s->busy + BACKGROUND_CPU * draw_fraction(&w->random), 1),
-		.connections = s->connections,
+		.cpu = fmin(s->busy + has_job + BACKGROUND_CPU * draw_fraction(&s->random), 1),
 	};
-	for (uint32_t at = 0; at < HF_LOAD_YOUNG_S; at++) {
-		report->attempts += s->arrived[at];
-		report->timeouts += s->failed[at];
-		report->rejections += s->refused[at];
+	if (w->scenario->is_udp)
+		return;
+	for (const struct second *at = s->second; at < s->second + HF_LOAD_YOUNG_S; at++) {
+		report->attempts += at->arrived;
+		report->timeouts += at->timeouts;
+		report->rejections += at->refused;
+		accepted += at->arrived - at->refused - (w->scenario->lifetime_s ? at->errors : 0);
 	}
-	report->young =
-		fmin(report->attempts - report->timeouts - report->rejections, s->connections);
-	report->connections += w->scenario->idle_connections;
-	if (suffers(w, i, LIES_LOW) || suffers(w, i, LIES_HIGH))
-		falsify_report(w, i, report);
+	report->attempts = fmax(report->attempts, report->timeouts + report->rejections);
+	report->young = fmin(accepted, s->connections);
+	report->connections = s->connections + w->scenario->idle_connections;
 }
 
 static void measure_server(struct world *w, uint32_t i)
 {
+	const struct server *s = &w->server[i];
+	const struct second *now = current_second(w, i);
 	const double third = event_second(w->scenario);
-	const bool is_victim = w->scenario->is_victim[i];
+	const uint32_t failed = now->timeouts + now->refused + now->errors;
 	struct outcome *o = &w->outcome;
 
-	if (is_late(w)) {
-		o->late_busy[i] += w->server[i].busy / third;
-		o->late_connections[i] += w->server[i].connections / third;
-		o->late_victim_share += is_victim * w->share[i] / third;
-	} else if (is_victim && w->second >= third) {
-		o->refill += w->server[i].connections / third;
+	o->offered += now->arrived;
+	count_failures(w, failed);
+	if (s->share > s->configured_share)
+		o->moved_errors += fmin(w->scenario->is_udp ? failed : now->errors,
+					now->arrived * (1 - s->configured_share / s->share));
+	if (s->share < s->configured_share * 0.99)
+		o->served_by_lowered += now->served;
+	if (w->scenario->machine[i].is_victim && w->second >= third && !is_late(w))
+		o->refill += s->connections / third;
+}
+
+/* Passive health ejects a server that alone fails most clients, until others fail, too. */
+static void update_penalties(struct world *w)
+{
+	struct server *failing = NULL, *ejected = NULL;
+	uint32_t count = 0;
+
+	for (uint32_t i = 0; i < w->scenario->server_count; i++) {
+		const struct second *now = current_second(w, i);
+		struct server *s = &w->server[i];
+
+		s->failing_s =
+			now->timeouts + now->refused > now->served + 1 ? s->failing_s + 1 : 0;
+		if (has_penalty(w, i))
+			ejected = s;
+		else if (s->failing_s && ++count)
+			failing = s;
+	}
+	if (ejected && failing) {
+		ejected->penalty_until = 0;
+		w->no_penalty_until = w->second + NO_PENALTY_S;
+	} else if (count == 1 && failing->failing_s >= PENALTY_AFTER_S &&
+		   w->second >= w->no_penalty_until) {
+		failing->penalty_until = w->second + PENALTY_S;
 	}
 }
 
-static void update_penalty(struct world *w)
+void servers_start(struct world *w, uint64_t clients)
 {
-	const bool fails = w->server[0].failed[w->second % HF_LOAD_YOUNG_S];
+	const struct scenario *s = w->scenario;
+	double demand = 0;
 
-	w->overloaded_s = fails && w->scenario->has_penalties ? w->overloaded_s + 1 : 0;
-	if (w->overloaded_s >= PENALTY_AFTER_S)
-		w->penalty_until = w->second + PENALTY_S;
+	for (uint32_t i = 0; i < s->server_count; i++)
+		demand += capacity_of(w, i) * s->utilisation / s->peak;
+	w->rate = demand / (s->lifetime_s ?: 1);
+	for (uint32_t i = 0; i < s->server_count; i++) {
+		struct server *server = &w->server[i];
+
+		hf_random_seed(&server->random, (s->seed * 100 + clients) * SERVERS_MAX + i);
+		if (s->lifetime_s)
+			server->connections =
+				fmin(draw_poisson(&server->random, demand * server->share),
+				     limit_of(w, i));
+	}
 }
 
-void servers_start(struct world *w)
+/* Returns the pool's new connections in this second. */
+static double take_rate(struct world *w)
 {
-	const double open = pool_rate(w) * w->scenario->lifetime_s;
+	const struct scenario *s = w->scenario;
+	const double returning = w->reconnecting * 2 / RECONNECT_S;
 
-	for (uint32_t i = 0; i < w->scenario->server_count; i++)
-		w->server[i].connections = draw_poisson(&w->random, open * w->share[i]);
+	w->reconnecting -= returning;
+	if (w->second < s->traffic_second)
+		return w->rate + returning;
+	return w->rate * (s->traffic == LULL ? 0.25 : s->peak) + returning;
 }
 
 void servers_run_second(struct world *w)
 {
-	const double rate = pool_rate(w);
+	const struct scenario *s = w->scenario;
+	const double rate = take_rate(w);
 
-	for (uint32_t i = 0; i < w->scenario->server_count; i++) {
-		run_server(w, i, rate * w->share[i]);
+	for (uint32_t i = 0; i < s->server_count; i++) {
+		if (server_is_down(w, i) ||
+		    (s->traffic == RECONNECT && w->second == s->traffic_second))
+			drop_connections(w, i);
+		run_server(w, i, rate * w->server[i].share);
 		write_report(w, i);
 		measure_server(w, i);
 	}
-	update_penalty(w);
+	if (s->has_penalties && !s->is_udp && s->server_count > 1)
+		update_penalties(w);
 }
