@@ -43,6 +43,17 @@ const char *hf_cgroup_path(const char *text)
 	return text;
 }
 
+static void replace_escapes(char *path, const char *from, char to)
+{
+	while ((path = strstr(path, from)))
+		*path = to;
+}
+
+void hf_cgroup_escape(char *path)
+{
+	replace_escapes(path, "\\x", '%');
+}
+
 /* Reads the first line of a file that begins with `prefix`, and leaves the rest of it in `line`. */
 static int read_line(const char *path, const char *prefix, char line[LINE_SIZE])
 {
@@ -72,6 +83,8 @@ static int read_host_times(const char *root, struct hf_cpu_reading *reading)
 
 		if (field == IDLE || field == IOWAIT)
 			reading->host_idle_s += seconds;
+		else if (field == NICE)
+			reading->host_niced_s += seconds;
 		else
 			reading->host_busy_s += seconds;
 	}
@@ -134,31 +147,34 @@ static double read_cpuset(const struct cgroup *c)
 	return count;
 }
 
-static double read_limit(const struct cgroup *c)
+/* Steps to the parent. In a container, the top of the hierarchy has limits, too. */
+static bool go_to_parent(struct cgroup *c)
 {
-	const double quota = read_quota(c), processors = read_cpuset(c);
+	char *slash = strrchr(c->path, '/');
 
-	return quota && processors ? MIN(quota, processors) : MAX(quota, processors);
+	if (!c->path[0])
+		return false;
+	*(slash ?: c->path) = '\0';
+	return true;
 }
 
 static int read_cgroup(const struct hf_cpu_source *source, struct hf_cpu_reading *reading)
 {
 	struct cgroup c = { .root = source->root };
-	char *slash;
 
 	snprintf(c.path, sizeof(c.path), "%s" CGROUP_MOUNT "/cgroup.controllers", source->root);
 	c.is_v2 = access(c.path, F_OK) == 0;
 	snprintf(c.path, sizeof(c.path), "%s", source->cgroup);
+	replace_escapes(c.path, "%x", '\\');
 	do {
 		const int err = read_usage(&c, &reading->level[reading->depth].usage_s);
 
 		if (err)
-			return err;
-		reading->level[reading->depth++].limit = read_limit(&c);
-		slash = strrchr(c.path, '/');
-		if (slash)
-			*slash = '\0';
-	} while (slash && reading->depth < HF_CGROUP_DEPTH_MAX);
+			return c.path[0] ? err
+					 : 0; /* before Linux 5.8, the root has no such file */
+		reading->level[reading->depth++].quota = read_quota(&c);
+		reading->processors = reading->processors ?: read_cpuset(&c);
+	} while (go_to_parent(&c) && reading->depth <= HF_CGROUP_DEPTH_MAX);
 	return 0;
 }
 
@@ -175,20 +191,25 @@ int hf_cpu_read(const struct hf_cpu_source *source, struct hf_ms now,
 double hf_cpu_utilisation(const struct hf_cpu_reading *before, const struct hf_cpu_reading *after)
 {
 	const double seconds = (double)(after->at.ms - before->at.ms) / 1000;
-	/* The kernel's count of time in iowait can go back. */
-	const double idle = MAX(after->host_idle_s - before->host_idle_s, 0);
-	const double used = after->depth ? after->level[0].usage_s - before->level[0].usage_s
-					 : after->host_busy_s - before->host_busy_s;
+	const double busy = after->host_busy_s - before->host_busy_s;
+	const double niced = after->host_niced_s - before->host_niced_s;
+	const double used =
+		after->depth ? after->level[0].usage_s - before->level[0].usage_s : busy;
+	/* The kernel's count of time in iowait can go back. The cgroup may be niced itself. */
+	const double left = MAX(after->host_idle_s - before->host_idle_s, 0) + niced -
+			    MIN(MAX(used - busy, 0), niced);
 	double utilisation;
 
 	if (seconds <= 0 || used < 0)
 		return -1;
-	utilisation = idle > 0 ? used / (used + idle) : 1;
+	utilisation = left > 0 ? used / (used + left) : 1;
+	if (after->processors > 0)
+		utilisation = MAX(utilisation, used / seconds / after->processors);
 	for (uint32_t i = 0; i < after->depth; i++) {
 		const double usage = after->level[i].usage_s - before->level[i].usage_s;
 
-		if (after->level[i].limit > 0)
-			utilisation = MAX(utilisation, usage / seconds / after->level[i].limit);
+		if (after->level[i].quota > 0)
+			utilisation = MAX(utilisation, usage / seconds / after->level[i].quota);
 	}
 	return MIN(utilisation, 1);
 }

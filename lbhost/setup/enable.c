@@ -12,6 +12,7 @@
 #include "lbhost/agent.h"
 #include "lbhost/dataplane/hooks.h"
 #include "lbhost/install.sh.h"
+#include "lbhost/load/cpu.h"
 #include "lib/bpf/xdp_link.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/format.h"
@@ -33,7 +34,7 @@
 /* Characters that need no quotes, neither in /etc/default/lbhost nor when systemd splits the
  * options into words. */
 #define UNQUOTED_CHARACTERS \
-	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:=/[]@+"
+	"abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_.,:=/[]@+%"
 
 static bool append_argument(char options[HF_LBHOST_OPTIONS_SIZE], const char *argument)
 {
@@ -163,9 +164,13 @@ static int read_typed_options(const struct hf_host_command *c, char options[HF_L
 {
 	char text[HF_LBHOST_OPTIONS_SIZE] = "";
 
-	for (char *const *argument = c->arguments; *argument; argument++)
+	for (char *const *argument = c->arguments; *argument; argument++) {
+		if (!strncmp(*argument, "--cg", 4) ||
+		    (argument > c->arguments && !strncmp(argument[-1], "--cg", 4)))
+			hf_cgroup_escape(*argument);
 		if (!append_argument(text, *argument))
 			return -EINVAL;
+	}
 	copy_options(c, options, text, omitted);
 	return 0;
 }

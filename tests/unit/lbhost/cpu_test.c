@@ -115,6 +115,54 @@ static void a_starved_cgroup_does_not_look_idle(void **state)
 	assert_int_equal(percent(), 100);
 }
 
+static void a_niced_job_leaves_its_time_to_the_service(void **state)
+{
+	(void)state;
+	start_second(NULL);
+	put("proc/stat", "cpu  100 300 0 0 0 0 0 0\n");
+	assert_int_equal(percent(), 25);
+	put_host(0, 0);
+	put("sys/fs/cgroup/a/cpuset.cpus.effective", "0-3\n");
+	start_second_in_v2();
+	put("proc/stat", "cpu  100 300 0 0 0 0 0 0\n");
+	put_usage("a", 4000);
+	put_usage("a/b", 1000);
+	assert_int_equal(percent(), 25);
+}
+
+static void a_niced_cgroup_can_be_saturated(void **state)
+{
+	(void)state;
+	start_second_in_v2();
+	put("proc/stat", "cpu  0 400 0 0 0 0 0 0\n");
+	put_usage("a/b", 4000);
+	assert_int_equal(percent(), 100);
+}
+
+static void a_containers_quota_counts(void **state)
+{
+	(void)state;
+	put("sys/fs/cgroup/cpu.max", "10000 100000\n");
+	put_usage("", 0);
+	start_second_in_v2();
+	put_usage("", 90);
+	put_usage("a/b", 80);
+	assert_int_equal(percent(), 90);
+}
+
+static void a_template_units_cgroup_needs_no_backslash(void **state)
+{
+	char path[] = "system-my\\x2dapp.slice";
+
+	(void)state;
+	put("sys/fs/cgroup/cgroup.controllers", "cpu\n");
+	put_usage(path, 0);
+	start_second(path);
+	hf_cgroup_escape(path);
+	assert_null(strchr(path, '\\'));
+	start_second(path);
+}
+
 static void version_1_has_other_files(void **state)
 {
 	(void)state;
@@ -159,6 +207,10 @@ int main(void)
 		TEST(the_host_is_busy_when_it_is_not_idle),
 		TEST(a_cgroup_is_measured_against_its_tightest_limit),
 		TEST(a_starved_cgroup_does_not_look_idle),
+		TEST(a_niced_job_leaves_its_time_to_the_service),
+		TEST(a_niced_cgroup_can_be_saturated),
+		TEST(a_containers_quota_counts),
+		TEST(a_template_units_cgroup_needs_no_backslash),
 		TEST(version_1_has_other_files),
 		TEST(a_cgroup_that_is_gone_or_new_has_no_figure),
 		cmocka_unit_test(a_path_may_have_the_mount_point),
