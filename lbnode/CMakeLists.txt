@@ -318,14 +318,15 @@ target_link_libraries(lbnode_passive PUBLIC lbnode_homes lbnode_passive_core)
 
 # The factors by which load scales a pool's weights. Without I/O.
 add_library(lbnode_balance_core STATIC
-    balance/core/classify.c
+    balance/core/ceiling.c
     balance/core/controller.c
-    balance/core/history.c
-    balance/core/imbalance.c
     balance/core/measure.c
     balance/core/pool.c
     balance/core/publisher.c
-    balance/core/sample.c)
+    balance/core/receivers.c
+    balance/core/refill.c
+    balance/core/sample.c
+    balance/core/symptoms.c)
 target_link_libraries(lbnode_balance_core PUBLIC lbnode_health_core m)
 
 # Fetches the backends' load.

@@ -403,7 +403,7 @@ foreach(nodes 1 2 5)
     sim_test(lists_${nodes} $<TARGET_FILE:sim_lists> --nodes ${nodes} --seeds 1-5 --minutes 20)
 endforeach()
 sim_test(lists_never_passed $<TARGET_FILE:sim_lists> --nodes 5 --seeds 682819580-682819580 --minutes 15)
-sim_test(balance $<TARGET_FILE:sim_balance> --seeds 1-17)
+sim_test(balance $<TARGET_FILE:sim_balance> --seeds 1-60)
 sim_test(state_cases $<TARGET_FILE:sim_state>)
 sim_test(state $<TARGET_FILE:sim_state> --seeds 1-12)
 sim_test(state_after_a_wrong_clock $<TARGET_FILE:sim_state> --seeds 2936-2936) # syncd refuses a verdict with the right date
@@ -417,7 +417,7 @@ sim_test(drawn_young $<TARGET_FILE:sim_young> --draw 2-8)
 sim_test(drawn_failover $<TARGET_FILE:sim_failover> --draw 2-5 --minutes 120)
 sim_test(drawn_lists $<TARGET_FILE:sim_lists> --draw 1-9 --minutes 240)
 sim_test(drawn_state $<TARGET_FILE:sim_state> --draw 500)
-sim_test(drawn_balance $<TARGET_FILE:sim_balance> --draw 500)
+sim_test(drawn_balance $<TARGET_FILE:sim_balance> --draw 2000)
 sim_test(flows_for_hours $<TARGET_FILE:sim_flows> --nodes 3 --seeds 5-6 --minutes 150) # longer than any timeout
 sim_test(schedule $<TARGET_FILE:sim_soak> --nodes 6 --seeds 1-2 --minutes 2
          --schedule ${CMAKE_CURRENT_SOURCE_DIR}/sim/example.schedule)
@@ -617,7 +617,7 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
     hf_fuzz(grpc ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/grpc.response ${PROJECT_SOURCE_DIR}/lbnode/health/core/grpc.c
             ${PROJECT_SOURCE_DIR}/lbnode/health/core/failure.c ${PROJECT_SOURCE_DIR}/lbnode/migration/core/cause_texts.c
             ${lib}/base/text.c)
-    set(balance classify.c controller.c history.c imbalance.c measure.c pool.c)
+    set(balance ceiling.c controller.c measure.c pool.c receivers.c refill.c symptoms.c)
     list(TRANSFORM balance PREPEND ${PROJECT_SOURCE_DIR}/lbnode/balance/core/)
     hf_fuzz(load ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/three.load ${balance} ${lib}/backend/load_report.c
             ${lib}/backend/service_report.c ${lib}/backend/host_fault.c ${lib}/net/address.c ${lib}/base/text.c)

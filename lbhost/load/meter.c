@@ -15,6 +15,8 @@
 #define IDLE_MS 30000 /* the meter stops if no node has asked for this long */
 /* Scans of the connections take at most one part in SCAN_SHARE of a processor. */
 #define SCAN_SHARE 20
+/* About the memory that the kernel charges for a small datagram. */
+#define DATAGRAM_BYTES 1024
 
 _Static_assert(HF_RESULTS_SERVICES <= HF_LOAD_SERVICES_MAX, "a report can have all services");
 
@@ -153,12 +155,16 @@ static void add_results(struct hf_service_load *load, const struct hf_service_re
 
 static void add_service_load(struct hf_load_meter *m, uint32_t i)
 {
+	const struct hf_service_history *service = &m->results->service[i];
 	struct hf_service_load *load = &m->report.service[m->report.count++];
 
 	*load = (struct hf_service_load){ .key = m->key[i],
 					  .connections = m->counts[i].connections,
 					  .young = m->counts[i].young };
-	add_results(load, &m->results->service[i].report);
+	if (load->key.protocol == IPPROTO_TCP)
+		add_results(load, &service->report);
+	else
+		load->connections = load->young = service->datagram_bytes / DATAGRAM_BYTES;
 }
 
 size_t hf_load_meter_write(struct hf_load_meter *m, const struct hf_report_key *requested,
@@ -174,8 +180,7 @@ size_t hf_load_meter_write(struct hf_load_meter *m, const struct hf_report_key *
 	m->report.cpu = m->cpu >= 0 ? (uint16_t)(m->cpu * HF_LOAD_CPU_FULL) : 0;
 	m->report.count = 0;
 	for (uint32_t i = 0; m->has_counts && i < HF_RESULTS_SERVICES; i++)
-		if (m->key[i].protocol == IPPROTO_TCP &&
-		    hf_report_key_equal(&m->key[i], &m->results->key[i]))
+		if (m->key[i].vip.family && hf_report_key_equal(&m->key[i], &m->results->key[i]))
 			add_service_load(m, i);
 	return hf_load_report_write(out, &m->report);
 }

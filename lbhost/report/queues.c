@@ -29,7 +29,7 @@ struct listener_state {
 	struct hf_address address; /* the address on which the service is expected to listen */
 	struct hf_address elsewhere;
 	bool is_listening, is_full;
-	uint32_t queued;
+	uint32_t queued, datagram_bytes;
 	uint64_t cgroup;
 };
 
@@ -89,8 +89,10 @@ static bool match_listener(void *context, const struct hf_socket *socket)
 		}
 		l->is_listening = true;
 		l->cgroup = socket->cgroup;
-		if (dump->protocol != IPPROTO_TCP)
+		if (dump->protocol != IPPROTO_TCP) {
+			l->datagram_bytes += socket->queued;
 			continue;
+		}
 		l->queued += socket->queued;
 		l->is_full |= socket->queued > socket->queue_max;
 	}
@@ -121,6 +123,7 @@ static void store_listener(struct hf_service_history *s, const struct listener_s
 {
 	s->report.facts = (s->report.facts & ~HF_QUEUE_FULL) | (l->is_full ? HF_QUEUE_FULL : 0);
 	s->report.other_listen_address = l->elsewhere;
+	s->datagram_bytes = l->datagram_bytes;
 	hf_results_set_listener(s, l->is_listening, l->queued, now);
 	if (!l->is_listening || l->cgroup == s->cgroup)
 		return;

@@ -36,6 +36,7 @@ struct hf_service_history {
 	bool has_unseen_answers;
 	uint32_t queued;	   /* length of the accept queue */
 	struct hf_ms queued_since; /* the accept queue has not moved since this time */
+	uint32_t datagram_bytes;   /* UDP: the memory that unread datagrams take */
 	uint64_t cgroup;	   /* cgroup ID of the listener */
 };
 

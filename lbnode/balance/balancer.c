@@ -22,6 +22,7 @@
 
 struct balanced_pool {
 	struct hf_balance_pool *core; /* its members are in the order of the plan's backends */
+	bool has_tcp;
 	/* The services to ask lbhost for. It also reports all others that have had clients. */
 	uint32_t key_count;
 	struct hf_report_key keys[HF_REPORT_REQUESTED_MAX];
@@ -39,15 +40,14 @@ struct hf_balancer {
 static const struct {
 	const char *word, *text;
 } reasons[HF_BALANCE_REASONS] = {
-	[HF_BALANCE_EVEN] = { "even", "its load is not clearly different from the pool's" },
-	[HF_BALANCE_HIGH] = { "high", "its load is above the pool's" },
-	[HF_BALANCE_LOW] = { "low", "its load is below the pool's" },
-	[HF_BALANCE_POOL_IDLE] = { "idle", "the pool is nearly idle" },
-	[HF_BALANCE_ALONE] = { "alone", "no other backend can be compared with it" },
+	[HF_BALANCE_EVEN] = { "even", "no clients need to move to it or from it" },
+	[HF_BALANCE_HIGH] = { "high", "its configured share overloads it" },
+	[HF_BALANCE_LOW] = { "low", "it has room for more than its configured share" },
 	[HF_BALANCE_MEASURING] = { "measuring", "waiting for its load" },
 	[HF_BALANCE_NO_REPORT] = { "no_report", NULL /* explain_missing_report() */ },
 	[HF_BALANCE_SUSPECT] = { "suspect", "it has so little load that it may be failing fast" },
-	[HF_BALANCE_FAILING] = { "failing", "it fails connections without being overloaded" },
+	[HF_BALANCE_FAILING] = { "failing",
+				 "its clients fail or wait, so it gets no more of them" },
 	[HF_BALANCE_PENALTY] = { "penalty", "passive health keeps clients from it" },
 	[HF_BALANCE_OVERRIDE] = { "override", "an operator has set its weight" },
 	[HF_BALANCE_NOT_SERVING] = { "not_serving", "it is not in full service" },
@@ -82,6 +82,11 @@ static const struct hf_balance_pool *find_former_pool(const struct hf_balancer *
 	return NULL;
 }
 
+static uint32_t unscaled_weight(const struct hf_backend_status *s)
+{
+	return s->override.action == HF_OVERRIDE_WEIGHT ? s->override.weight : s->member.weight;
+}
+
 /* Returns the core's state for a pool of the plan, with the history that it had so far, or NULL if
  * out of memory. */
 static struct hf_balance_pool *build_core_pool(const struct hf_balancer *b,
@@ -96,8 +101,7 @@ static struct hf_balance_pool *build_core_pool(const struct hf_balancer *b,
 	pool->metric = from->config->balance;
 	for (uint32_t i = 0; i < pool->count; i++) {
 		pool->members[i].key = from->backends[i].key;
-		pool->members[i].weight = from->backends[i].member.weight;
-		pool->members[i].reason = HF_BALANCE_MEASURING;
+		pool->members[i].weight = unscaled_weight(&from->backends[i]);
 	}
 	former = find_former_pool(b, pool);
 	if (!former || hf_balance_pool_inherit(pool, former))
@@ -111,10 +115,13 @@ static void add_pool_service(struct balanced_pool *pool, const struct hf_config_
 	if (!pool->core)
 		return;
 	pool->core->has_datagrams |= service->protocol != IPPROTO_TCP;
-	if (service->protocol == IPPROTO_TCP && pool->key_count < HF_REPORT_REQUESTED_MAX &&
-	    service->port == service->last_port && hf_prefix_is_host(&service->vips))
+	pool->has_tcp |= service->protocol == IPPROTO_TCP;
+	if ((service->protocol == IPPROTO_TCP || service->protocol == IPPROTO_UDP) &&
+	    pool->key_count < HF_REPORT_REQUESTED_MAX && service->port == service->last_port &&
+	    hf_prefix_is_host(&service->vips))
 		pool->keys[pool->key_count++] =
-			(struct hf_report_key){ service->vips.address, service->port, IPPROTO_TCP };
+			(struct hf_report_key){ service->vips.address, service->port,
+						service->protocol };
 }
 
 static void free_balanced_pools(struct hf_balancer *b)
@@ -161,7 +168,7 @@ static bool is_of_pool(const void *context, const struct hf_report_key *key)
 	const struct pool_filter *filter = context;
 	const struct hf_service *service =
 		hf_service_find_by_destination(hf_pools_services(filter->pools), key->vip.word,
-					       key->vip.family, htons(key->port), IPPROTO_TCP);
+					       key->vip.family, htons(key->port), key->protocol);
 
 	return service && service->pool == filter->pool_id;
 }
@@ -202,7 +209,10 @@ static const char *explain_missing_report(const struct hf_balancer *b,
 {
 	const uint16_t id = id_of_backend(b, backend);
 	const int err = hf_reports_error(b->reports, id);
+	const size_t index = pool - hf_planner_plan(b->deps.planner)->config->pools;
 
+	if (pool->balance == HF_CONFIG_BALANCE_CONNECTIONS && !b->pools[index].has_tcp)
+		return "the pool has no TCP connections to count; use `balance: cpu`";
 	if (id == HF_NO_BACKEND || !hf_home_updater_agent(b->deps.home_updater, id)->report_port)
 		return "no load report, because no lbhost answers through its tunnel";
 	if (err)

@@ -23,7 +23,8 @@ enum hf_load_flag {
 	HF_LOAD_HAS_CONNECTIONS = 1 << 1,
 };
 
-/* The load of one TCP port of one VIP. */
+/* The load of one port of one VIP. For UDP, the first two numbers are both an estimate of the
+ * datagrams that wait in its sockets, and the others are 0. */
 struct hf_service_load {
 	struct hf_report_key key;
 	uint32_t connections, young; /* all that are established, and the young ones among them */

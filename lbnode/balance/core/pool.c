@@ -44,19 +44,18 @@ bool hf_balance_pool_inherit(struct hf_balance_pool *pool, const struct hf_balan
 		return false;
 	memcpy(sorted, old->members, old->count * sizeof(*sorted));
 	qsort(sorted, old->count, sizeof(*sorted), compare_member_keys);
+	pool->history = old->history;
 	HF_EACH_MEMBER (m, pool) {
 		const struct hf_balance_member *found =
 			bsearch(m, sorted, old->count, sizeof(*sorted), compare_member_keys);
+		const uint32_t weight = m->weight;
 
-		/* A history that was measured against another weight is of no use. */
-		if (found && found->weight == m->weight)
-			*m = *found;
+		if (!found)
+			continue;
+		pool->history.is_edited |= found->weight != weight;
+		*m = *found;
+		m->weight = weight;
 	}
-	pool->step_age = old->step_age;
-	pool->recent_steps = old->recent_steps;
-	pool->sums = old->sums;
-	pool->load = old->load;
-	pool->typical_weight = old->typical_weight;
 	free(sorted);
 	return true;
 }
@@ -74,18 +73,16 @@ static int compare_doubles(const void *a, const void *b)
 	return (left > right) - (left < right);
 }
 
-struct hf_median hf_balance_median(const struct hf_balance_pool *pool,
-				   double (*value_of)(const struct hf_balance_member *m))
+double hf_balance_median(const struct hf_balance_pool *pool,
+			 double (*value_of)(const struct hf_balance_member *m))
 {
 	double *values = pool->scratch;
 	uint32_t count = 0;
 
 	HF_EACH_MEMBER (m, pool) {
-		values[count] = hf_balance_is_compared(m) ? value_of(m) : NAN;
+		values[count] = hf_balance_is_measured(m) ? value_of(m) : NAN;
 		count += !isnan(values[count]);
 	}
-	if (!count)
-		return (struct hf_median){ 0, 0 };
 	qsort(values, count, sizeof(*values), compare_doubles);
-	return (struct hf_median){ values[(count - 1) / 2], values[count / 2] };
+	return count ? values[count / 2] : 0;
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 #include "lbnode/balance/core/sample.h"
 
+#include <netinet/in.h>
+
 bool hf_balance_make_sample(struct hf_load_sample *sample, const struct hf_load_report *report,
 			    enum hf_config_balance metric, hf_is_of_pool_fn is_of_pool,
 			    const void *context)
@@ -13,9 +15,11 @@ bool hf_balance_make_sample(struct hf_load_sample *sample, const struct hf_load_
 
 		if (!is_of_pool(context, &s->key))
 			continue;
+		sample->young += s->young;
+		if (s->key.protocol != IPPROTO_TCP)
+			continue;
 		has_service = true;
 		sample->connections += s->connections;
-		sample->young += s->young;
 		sample->attempts += s->attempts;
 		sample->rejections += s->rejections;
 		sample->timeouts += s->timeouts;

@@ -14,7 +14,7 @@
 #define QUEUE_PER_WORKER 3    /* the same, with a limit */
 #define RESTART_S	 10
 #define RECONNECT_S	 4 /* clients that have lost their connections return within this time */
-#define PENALTY_AFTER_S	 3
+#define PENALTY_AFTER_S	 2
 #define PENALTY_S	 12
 #define NO_PENALTY_S	 600 /* after one that has made others fail */
 
@@ -210,6 +210,16 @@ static void run_server(struct world *w, uint32_t i, double rate)
 	now->refused += refused;
 }
 
+/* lbhost sees a socket's queue, but not one inside the server. */
+static uint32_t count_unread_datagrams(const struct world *w, uint32_t i)
+{
+	const struct server *s = &w->server[i];
+
+	if (w->scenario->overflow == ANSWERS_503 || s->end - s->first < limit_of(w, i))
+		return 0;
+	return s->end - s->first - limit_of(w, i);
+}
+
 static void write_report(struct world *w, uint32_t i)
 {
 	struct server *s = &w->server[i];
@@ -220,8 +230,10 @@ static void write_report(struct world *w, uint32_t i)
 	*report = (struct hf_load_sample){
 		.cpu = fmin(s->busy + has_job + BACKGROUND_CPU * draw_fraction(&s->random), 1),
 	};
-	if (w->scenario->is_udp)
+	if (w->scenario->is_udp) {
+		report->young = count_unread_datagrams(w, i);
 		return;
+	}
 	for (const struct second *at = s->second; at < s->second + HF_LOAD_YOUNG_S; at++) {
 		report->attempts += at->arrived;
 		report->timeouts += at->timeouts;

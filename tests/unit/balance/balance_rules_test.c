@@ -5,25 +5,30 @@
 #include "lbnode/balance/core/controller.h"
 #include "tests/unit/unit.h"
 
-#define SERVERS 3
+#define SERVERS	 3
+#define ATTEMPTS 400 /* of a server with its configured share, in HF_LOAD_YOUNG_S */
+#define QUEUE	 100 /* of an overloaded one */
+#define LIFE_S	 200 /* of lasting connections */
 
 static struct hf_balance_pool *pool;
-/* The processor use of each server at its configured share. It grows with the share. */
-static double cost[SERVERS];
-static bool is_silent[SERVERS], refuses[SERVERS];
+static struct server {
+	/* The use of its processors and of its workers at its configured share. */
+	double cpu, workers;
+	double connections, limit; /* if they last */
+	bool is_silent, has_job, hides_failures;
+} server[SERVERS];
+static double population; /* of lasting connections; 0: they are short */
 
-static void start(double first, double second, double third)
+static void start(enum hf_config_balance metric, double first, double others)
 {
+	hf_balance_pool_delete(pool);
 	pool = hf_balance_pool_new(SERVERS);
-	pool->metric = HF_CONFIG_BALANCE_CPU;
-	cost[0] = first;
-	cost[1] = second;
-	cost[2] = third;
+	pool->metric = metric;
+	population = 0;
 	for (int i = 0; i < SERVERS; i++) {
-		pool->members[i].key = i + 1;
-		pool->members[i].weight = 100;
-		pool->members[i].factor = HF_FACTOR_ONE;
-		is_silent[i] = refuses[i] = false;
+		pool->members[i] =
+			(struct hf_balance_member){ i + 1, 100, .factor = HF_FACTOR_ONE };
+		server[i] = (struct server){ i ? others : first, .limit = INFINITY };
 	}
 }
 
@@ -31,24 +36,44 @@ static int stop(void **state)
 {
 	(void)state;
 	hf_balance_pool_delete(pool);
+	pool = NULL;
 	return 0;
 }
 
 /* Returns a server's share of the clients, as a multiple of its configured one. */
 static double share(int i)
 {
-	double scaled = 0, configured = 0;
+	double scaled = 0;
 
-	HF_EACH_MEMBER (m, pool) {
-		scaled += m->weight * hf_balance_factor(m);
-		configured += m->weight;
-	}
-	return hf_balance_factor(&pool->members[i]) * configured / scaled;
+	HF_EACH_MEMBER (m, pool)
+		scaled += m->role == HF_BALANCE_SERVES ? hf_balance_factor(m) : 0;
+	return pool->members[i].role == HF_BALANCE_SERVES
+		       ? hf_balance_factor(&pool->members[i]) * SERVERS / scaled
+		       : 0;
 }
 
-static double load(int i)
+static struct hf_load_sample serve_requests(const struct server *s, double part)
 {
-	return fmin(cost[i] * share(i), 1);
+	const double use = fmax(s->cpu, s->workers) * part, attempts = ATTEMPTS * part;
+	const uint64_t open = lround(2 * part) + (use > 1 ? QUEUE : 0);
+
+	return (struct hf_load_sample){
+		s->has_job ? 1 : s->cpu * part / fmax(use, 1), open, open, lround(attempts),
+		.timeouts = use > 1 && !s->hides_failures ? lround(attempts * (1 - 1 / use)) : 0
+	};
+}
+
+static struct hf_load_sample serve_lasting(struct server *s, double part)
+{
+	const double arrived = population / SERVERS / LIFE_S * part;
+	const double staying = s->connections * (1 - 1.0 / LIFE_S);
+
+	s->connections = fmin(staying + arrived, s->limit);
+	return (struct hf_load_sample){
+		s->has_job ? 1 : fmin(s->cpu * s->connections * SERVERS / population, 1),
+		lround(s->connections), lround(HF_LOAD_YOUNG_S * (s->connections - staying)),
+		.attempts = lround(HF_LOAD_YOUNG_S * arrived)
+	};
 }
 
 /* Returns how often the factors have changed. */
@@ -60,10 +85,11 @@ static int run(int seconds)
 		bool has_changed = false;
 
 		for (int i = 0; i < SERVERS; i++) {
-			const struct hf_load_sample sample = { load(i), .attempts = 400,
-							       .rejections = refuses[i] ? 200 : 0 };
+			const struct hf_load_sample sample =
+				population ? serve_lasting(&server[i], share(i))
+					   : serve_requests(&server[i], share(i));
 
-			if (!is_silent[i])
+			if (!server[i].is_silent)
 				hf_balance_add_sample(&pool->members[i], &sample);
 		}
 		hf_balance_tick(pool);
@@ -76,118 +102,192 @@ static int run(int seconds)
 	return changes;
 }
 
-static void a_slow_server_is_relieved_within_a_minute(void **state)
+static void expect_configured_weights(void)
 {
-	(void)state;
-	start(1.87, 0.62, 0.62);
-	run(60);
-	assert_true(fabs(load(0) - load(1)) < 0.05);
-	assert_int_equal(run(600), 0);
-	assert_int_equal(pool->members[0].reason, HF_BALANCE_EVEN);
+	HF_EACH_MEMBER (m, pool)
+		assert_int_equal(m->factor, HF_FACTOR_ONE);
 }
 
-static void even_idle_and_overloaded_pools_keep_their_table(void **state)
+static void start_relief(enum hf_config_balance metric)
 {
-	static const double costs[][SERVERS] = { { 0.62, 0.6, 0.58 },
-						 { 0.3, 0.1, 0.1 },
-						 { 3, 1.5, 1.2 } };
+	start(metric, 1.87, 0.62);
+	run(30);
+	assert_true(share(0) < 1 / server[0].cpu);
+}
 
-	for (size_t i = 0; i < sizeof(costs) / sizeof(costs[0]); i++) {
-		start(costs[i][0], costs[i][1], costs[i][2]);
-		assert_int_equal(run(300), 0);
-		stop(state);
+static void start_lasting(enum hf_config_balance metric)
+{
+	start(metric, 0.3, 0.3);
+	population = 3000;
+	for (int i = 0; i < SERVERS; i++)
+		server[i].connections = 1000;
+	assert_int_equal(run(30), 0);
+}
+
+static void start_refill(double limit)
+{
+	start_lasting(HF_CONFIG_BALANCE_CONNECTIONS);
+	server[0] = (struct server){ server[0].cpu, .limit = limit };
+	server[1].connections = server[2].connections = 1500;
+	run(20);
+}
+
+static void a_slow_server_is_relieved_as_far_as_it_needs(void **state)
+{
+	(void)state;
+	for (int metric = HF_CONFIG_BALANCE_CPU; metric <= HF_CONFIG_BALANCE_CONNECTIONS;
+	     metric++) {
+		start_relief(metric);
+		run(60);
+		assert_in_range(lround(100 * share(0) * server[0].cpu), 75, 95);
+		assert_int_equal(run(600), 0);
+		assert_int_equal(pool->members[0].reason, HF_BALANCE_HIGH);
 	}
 }
 
-static void a_saturated_server_is_relieved_in_an_idle_pool(void **state)
+static void a_difference_that_harms_nobody_stays(void **state)
 {
 	(void)state;
-	start(1.5, 0.05, 0.05);
-	run(60);
-	assert_true(load(0) < 0.95);
-}
-
-static void a_higher_weight_may_mean_faster_or_busier(void **state)
-{
-	for (int is_busier = 0; is_busier < 2; is_busier++) {
-		start(is_busier ? 0.7 : 0.35, 0.35, 0.35);
-		pool->members[0].weight = 200;
-		assert_int_equal(run(300), 0);
-		stop(state);
-	}
-}
-
-static void a_server_that_fails_fast_gets_no_more_clients(void **state)
-{
-	(void)state;
-	start(0.05, 0.7, 0.7);
+	start(HF_CONFIG_BALANCE_CPU, 0.85, 0.3);
 	assert_int_equal(run(300), 0);
-	assert_int_equal(pool->members[0].reason, HF_BALANCE_SUSPECT);
-}
-
-static void servers_that_begin_to_fail_give_up_their_raised_factors(void **state)
-{
-	(void)state;
-	start(1.87, 0.62, 0.62);
-	run(120);
-	cost[1] = cost[2] = 0.03;
-	run(600);
-	assert_int_equal(pool->members[1].factor, HF_FACTOR_ONE);
-	assert_int_equal(pool->members[2].factor, HF_FACTOR_ONE);
-}
-
-static void a_server_that_refuses_clients_gets_no_more(void **state)
-{
-	(void)state;
-	start(0.35, 0.7, 0.7);
-	refuses[0] = true;
+	start(HF_CONFIG_BALANCE_CPU, 0.3, 0.3);
+	server[0].has_job = true;
 	assert_int_equal(run(300), 0);
-	assert_int_equal(pool->members[0].reason, HF_BALANCE_FAILING);
 }
 
-static void a_silent_server_returns_to_its_configured_share(void **state)
+static void an_overloaded_pool_keeps_its_table(void **state)
 {
 	(void)state;
-	start(1.2, 0.5, 0.5);
-	run(60);
-	assert_true(share(0) < 0.7);
-	is_silent[0] = true;
-	run(60);
+	start(HF_CONFIG_BALANCE_CPU, 3, 1.2);
+	assert_int_equal(run(300), 0);
+}
+
+static void lasting_connections_move_only_if_they_cause_the_load(void **state)
+{
+	(void)state;
+	start_lasting(HF_CONFIG_BALANCE_CPU);
+	server[0].has_job = true;
+	assert_int_equal(run(300), 0);
+	start_lasting(HF_CONFIG_BALANCE_CPU);
+	server[0].cpu = 0.8;
+	run(30);
+	population *= 2;
+	server[0].cpu = 1.6;
+	server[1].cpu = server[2].cpu = 0.6;
+	run(900);
+	assert_in_range(lround(100 * server[0].cpu * server[0].connections / 2000), 70, 99);
+}
+
+static void a_factor_ends_with_its_reason(void **state)
+{
+	(void)state;
+	start_relief(HF_CONFIG_BALANCE_CPU);
+	server[0].cpu = 0.62;
+	run(40);
+	expect_configured_weights();
+	start_relief(HF_CONFIG_BALANCE_CPU);
+	server[0].is_silent = true;
+	run(HF_BALANCE_FRESH_S + 2);
 	assert_int_equal(pool->members[0].reason, HF_BALANCE_NO_REPORT);
-	assert_int_equal(pool->members[0].factor, HF_FACTOR_ONE);
-	assert_true(fabs(share(0) - 1) < 0.02);
+	expect_configured_weights();
+}
+
+static void all_factors_end_with_an_edit_of_a_weight(void **state)
+{
+	struct hf_balance_pool *next = hf_balance_pool_new(SERVERS);
+
+	(void)state;
+	start_relief(HF_CONFIG_BALANCE_CPU);
+	next->metric = pool->metric;
+	for (int i = 0; i < SERVERS; i++)
+		next->members[i] = (struct hf_balance_member){ i + 1, .weight = i ? 100 : 33 };
+	assert_true(hf_balance_pool_inherit(next, pool));
+	hf_balance_pool_delete(pool);
+	pool = next;
+	assert_true(hf_balance_has_report(&pool->members[0]));
+	run(1);
+	expect_configured_weights();
+}
+
+static void servers_that_begin_to_fail_fast_give_their_clients_back(void **state)
+{
+	(void)state;
+	start_relief(HF_CONFIG_BALANCE_CPU);
+	server[1].cpu = server[2].cpu = 0.06;
+	run(8);
+	expect_configured_weights();
+	assert_int_equal(run(300), 0);
+	assert_int_equal(pool->members[1].reason, HF_BALANCE_SUSPECT);
+}
+
+static void a_step_that_fills_a_queue_is_undone(void **state)
+{
+	int overloaded_s = 0;
+
+	(void)state;
+	start(HF_CONFIG_BALANCE_CPU, 1.87, 0.4);
+	server[1].workers = server[2].workers = 0.97;
+	server[1].hides_failures = server[2].hides_failures = true;
+	for (int second = 0; second < 120; second++) {
+		run(1);
+		overloaded_s += share(1) * server[1].workers > 1;
+	}
+	assert_in_range(overloaded_s, 1, 8);
 }
 
 static void a_server_that_is_ejected_for_overload_comes_back_with_less(void **state)
 {
 	(void)state;
-	start(1.87, 0.62, 0.62);
+	start(HF_CONFIG_BALANCE_CONNECTIONS, 1.87, 0.62);
+	server[0].hides_failures = true;
+	run(4);
 	pool->members[0].role = HF_BALANCE_HAS_PENALTY;
-	run(30);
-	assert_in_range(pool->members[0].factor, 400, 600);
+	run(12);
+	pool->members[0].role = HF_BALANCE_SERVES;
+	for (int second = 0; second < 120; second++, run(1))
+		assert_true(share(0) * server[0].cpu < 1);
 }
 
 static void a_server_that_is_ejected_for_a_fault_keeps_its_factor(void **state)
 {
 	(void)state;
-	start(0.1, 0.62, 0.62);
+	start(HF_CONFIG_BALANCE_CPU, 0.62, 0.62);
+	run(10);
 	pool->members[0].role = HF_BALANCE_HAS_PENALTY;
 	assert_int_equal(run(30), 0);
 }
 
-static void the_history_follows_a_member_to_a_new_pool(void **state)
+static void a_refill_is_no_more_than_the_others_have_held_and_ends_at_the_share(void **state)
 {
-	struct hf_balance_pool *next = hf_balance_pool_new(2);
-
 	(void)state;
-	start(0.5, 0.52, 0.54);
-	run(10);
-	next->members[0] = (struct hf_balance_member){ .key = 3, .weight = 100 };
-	next->members[1] = (struct hf_balance_member){ .key = 1, .weight = 50 };
-	assert_true(hf_balance_pool_inherit(next, pool));
-	assert_true(fabs(next->members[0].load - 0.54) < 0.001);
-	assert_false(hf_balance_has_report(&next->members[1]));
-	hf_balance_pool_delete(next);
+	start_refill(INFINITY);
+	assert_in_range(lround(1000 * share(0)), 1400, 1500);
+	while (server[0].connections < 1000)
+		assert_true(run(1) == 0 || server[0].connections > 990);
+	run(2);
+	expect_configured_weights();
+}
+
+static void a_refill_ends_when_all_clients_reconnect(void **state)
+{
+	(void)state;
+	start_refill(INFINITY);
+	for (int i = 0; i < SERVERS; i++)
+		server[i].connections /= 4;
+	run(1);
+	expect_configured_weights();
+}
+
+static void a_server_that_keeps_no_more_connections_is_not_refilled(void **state)
+{
+	(void)state;
+	start_refill(0);
+	expect_configured_weights();
+	start_refill(500);
+	assert_true(share(0) > 1);
+	run(100);
+	expect_configured_weights();
+	assert_int_equal(run(300), 0);
 }
 
 #define TEST(name) cmocka_unit_test_teardown(name, stop)
@@ -195,17 +295,19 @@ static void the_history_follows_a_member_to_a_new_pool(void **state)
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
-		TEST(a_slow_server_is_relieved_within_a_minute),
-		cmocka_unit_test(even_idle_and_overloaded_pools_keep_their_table),
-		TEST(a_saturated_server_is_relieved_in_an_idle_pool),
-		cmocka_unit_test(a_higher_weight_may_mean_faster_or_busier),
-		TEST(a_server_that_fails_fast_gets_no_more_clients),
-		TEST(servers_that_begin_to_fail_give_up_their_raised_factors),
-		TEST(a_server_that_refuses_clients_gets_no_more),
-		TEST(a_silent_server_returns_to_its_configured_share),
+		TEST(a_slow_server_is_relieved_as_far_as_it_needs),
+		TEST(a_difference_that_harms_nobody_stays),
+		TEST(an_overloaded_pool_keeps_its_table),
+		TEST(lasting_connections_move_only_if_they_cause_the_load),
+		TEST(a_factor_ends_with_its_reason),
+		TEST(all_factors_end_with_an_edit_of_a_weight),
+		TEST(servers_that_begin_to_fail_fast_give_their_clients_back),
+		TEST(a_step_that_fills_a_queue_is_undone),
 		TEST(a_server_that_is_ejected_for_overload_comes_back_with_less),
 		TEST(a_server_that_is_ejected_for_a_fault_keeps_its_factor),
-		TEST(the_history_follows_a_member_to_a_new_pool),
+		TEST(a_refill_is_no_more_than_the_others_have_held_and_ends_at_the_share),
+		TEST(a_refill_ends_when_all_clients_reconnect),
+		TEST(a_server_that_keeps_no_more_connections_is_not_refilled),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* The format of a load report, and the sample that a pool gets from it. */
 #include <errno.h>
+#include <netinet/in.h>
 #include <stdlib.h>
 
 #include "lbnode/balance/core/sample.h"
@@ -70,12 +71,28 @@ static void a_sample_has_only_the_services_of_its_pool(void **state)
 	free(report);
 }
 
+static void waiting_datagrams_are_not_connections(void **state)
+{
+	struct hf_load_report *report;
+	struct hf_load_sample s;
+
+	(void)state;
+	assert_int_equal(hf_load_report_read(bytes, sizeof(bytes), &report), 0);
+	report->service[0].key.protocol = IPPROTO_UDP;
+	assert_true(
+		hf_balance_make_sample(&s, report, HF_CONFIG_BALANCE_CPU, is_below, &(int){ 81 }));
+	assert_int_equal(s.connections, 0);
+	assert_int_equal(s.young, 9);
+	free(report);
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(a_report_is_read_and_written_alike),
 		cmocka_unit_test(a_report_on_services_is_refused),
 		cmocka_unit_test(a_sample_has_only_the_services_of_its_pool),
+		cmocka_unit_test(waiting_datagrams_are_not_connections),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
