@@ -59,6 +59,12 @@ static double held_by(const struct hf_balance_member *m)
 	return (double)m->sample.connections / m->weight;
 }
 
+/* Returns the part of its new connections that the member keeps open, or NAN without any. */
+static double kept_by(const struct hf_balance_member *m)
+{
+	return m->mean.attempts ? fmin(m->mean.young / m->mean.attempts, 1) : NAN;
+}
+
 /* Updates what the pool knows of its connections. Returns their number, as far as reports tell. */
 static double survey_connections(struct hf_balance_pool *pool)
 {
@@ -72,15 +78,14 @@ static double survey_connections(struct hf_balance_pool *pool)
 		connections += (double)m->sample.connections;
 		attempts += m->recent.attempts;
 		share += m->share;
-		if (m->mean.attempts)
-			history->kept =
-				fmin(fmax(history->kept, m->mean.young / m->mean.attempts), 1);
+		history->kept = fmax(history->kept, kept_by(m));
 	}
 	history->has_lasting = connections > attempts / HF_LOAD_YOUNG_S * LASTING_S;
 	history->is_lasting =
-		history->has_lasting && (!attempts || history->kept >= HF_BALANCE_KEPT_MIN);
+		history->has_lasting &&
+		(!attempts || hf_balance_median(pool, kept_by) >= HF_BALANCE_KEPT_MIN);
 	history->most_held = fmax(history->is_edited ? 0 : history->most_held,
-				  history->has_lasting ? hf_balance_median(pool, held_by) : 0);
+				  history->is_lasting ? hf_balance_median(pool, held_by) : 0);
 	return share ? connections / share : 0;
 }
 

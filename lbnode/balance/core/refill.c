@@ -54,7 +54,7 @@ void hf_balance_refill(struct hf_balance_pool *pool)
 		weight += m->weight;
 	}
 	/* If the whole pool has just lost connections, their clients are about to return. */
-	if (!pool->history.has_lasting || is_lacking(connections, before))
+	if (!pool->history.is_lasting || is_lacking(connections, before))
 		return;
 	factor = find_safe_factor(pool, connections / weight);
 	HF_EACH_MEMBER (m, pool)

@@ -14,7 +14,7 @@ static struct hf_balance_pool *pool;
 static struct server {
 	/* The use of its processors and of its workers at its configured share. */
 	double cpu, workers;
-	double connections, limit; /* if they last */
+	double connections, limit; /* that last, or that are idle beside its requests */
 	bool is_silent, has_job, hides_failures;
 } server[SERVERS];
 static double population; /* of lasting connections; 0: they are short */
@@ -57,10 +57,11 @@ static struct hf_load_sample serve_requests(const struct server *s, double part)
 	const double use = fmax(s->cpu, s->workers) * part, attempts = ATTEMPTS * part;
 	const uint64_t open = lround(2 * part) + (use > 1 ? QUEUE : 0);
 
-	return (struct hf_load_sample){
-		s->has_job ? 1 : s->cpu * part / fmax(use, 1), open, open, lround(attempts),
-		.timeouts = use > 1 && !s->hides_failures ? lround(attempts * (1 - 1 / use)) : 0
-	};
+	return (struct hf_load_sample){ s->has_job ? 1 : s->cpu * part / fmax(use, 1),
+					open + lround(s->connections), open, lround(attempts),
+					.timeouts = use > 1 && !s->hides_failures
+							    ? lround(attempts * (1 - 1 / use))
+							    : 0 };
 }
 
 static struct hf_load_sample serve_lasting(struct server *s, double part)
@@ -290,6 +291,14 @@ static void a_server_that_keeps_no_more_connections_is_not_refilled(void **state
 	assert_int_equal(run(300), 0);
 }
 
+static void idle_connections_move_no_requests(void **state)
+{
+	(void)state;
+	start(HF_CONFIG_BALANCE_CONNECTIONS, 0.3, 0.3);
+	server[1].connections = server[2].connections = 10000;
+	assert_int_equal(run(300), 0);
+}
+
 #define TEST(name) cmocka_unit_test_teardown(name, stop)
 
 int main(void)
@@ -308,6 +317,7 @@ int main(void)
 		TEST(a_refill_is_no_more_than_the_others_have_held_and_ends_at_the_share),
 		TEST(a_refill_ends_when_all_clients_reconnect),
 		TEST(a_server_that_keeps_no_more_connections_is_not_refilled),
+		TEST(idle_connections_move_no_requests),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);
