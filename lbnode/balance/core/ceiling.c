@@ -117,7 +117,7 @@ static double find_steady_ceiling(const struct hf_balance_member *m,
  * limit, which is only known this way. */
 static void learn_capacity(struct hf_balance_member *m, double served)
 {
-	if (fmax(m->sample.cpu, m->recent.cpu) < HF_BALANCE_SATURATED)
+	if (fmax(m->sample.cpu, m->recent.cpu) < BUSY_USE)
 		m->capacity = m->recent.clients * served;
 }
 

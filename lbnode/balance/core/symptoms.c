@@ -13,7 +13,7 @@
 #define CLEAR_RATIO 1.5
 /* A new queue makes clients wait this many times as long as before, and this time besides. */
 #define QUEUE_RATIO 2
-#define QUEUE_S	    0.1
+#define QUEUE_S	    0.3
 /* Servers of the same weight rarely differ more than fourfold, while an error costs far less than
  * an answer. A relieved server is slower than most, so it gets a wider ratio. */
 #define SUSPECT_RATIO	       4
