@@ -84,8 +84,8 @@ static double survey_connections(struct hf_balance_pool *pool)
 	history->is_lasting =
 		history->has_lasting &&
 		(!attempts || hf_balance_median(pool, kept_by) >= HF_BALANCE_KEPT_MIN);
-	history->most_held = fmax(history->is_edited ? 0 : history->most_held,
-				  history->is_lasting ? hf_balance_median(pool, held_by) : 0);
+	history->max_held = fmax(history->is_edited ? 0 : history->max_held,
+				 history->is_lasting ? hf_balance_median(pool, held_by) : 0);
 	return share ? connections / share : 0;
 }
 

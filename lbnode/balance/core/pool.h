@@ -90,7 +90,7 @@ struct hf_balance_history {
 	bool has_lasting; /* its connections stay for many seconds, on average */
 	bool is_lasting;  /* and it has few short ones besides */
 	double kept;	  /* the highest part of its new connections that any member keeps open */
-	double most_held; /* the highest median of the connections for each unit of weight */
+	double max_held;  /* the highest median of the connections for each unit of weight */
 
 	uint32_t hold_s; /* kept by receivers.c: for so long, no member is raised further */
 

@@ -34,7 +34,7 @@ static bool needs_refill(const struct hf_balance_pool *pool, const struct hf_bal
  * more connections than the pool's members have held before. */
 static double find_safe_factor(const struct hf_balance_pool *pool, double held)
 {
-	const double gain = fmax(pool->history.most_held / held, 1);
+	const double gain = fmax(pool->history.max_held / held, 1);
 	double share = 0;
 
 	HF_EACH_MEMBER (m, pool)

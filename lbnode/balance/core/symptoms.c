@@ -4,7 +4,7 @@
 #include <math.h>
 
 /* Fewer failures than this, or waiting clients, may be chance. */
-#define CHANCE_CLIENTS 3
+#define CLIENTS_MIN 3
 /* A member fails if this part of its clients does, beyond what is normal. Some services reject
  * unwanted clients on purpose, but no more than the second part counts as normal. */
 #define FAILING_PART	    0.02
@@ -62,18 +62,18 @@ struct hf_balance_norm hf_balance_find_norm(const struct hf_balance_pool *pool)
 
 bool hf_balance_fails(const struct hf_balance_member *m, const struct hf_balance_norm *norm)
 {
-	return fmin(m->recent.failures, m->mean.failures) >= CHANCE_CLIENTS &&
+	return fmin(m->recent.failures, m->mean.failures) >= CLIENTS_MIN &&
 	       hf_balance_failures(&m->recent) > CLEAR_RATIO * norm->failures + FAILING_PART;
 }
 
 bool hf_balance_waits_longer(const struct hf_balance_average *a, double wait)
 {
-	return a->young > CLEAR_RATIO * wait * a->share + CHANCE_CLIENTS;
+	return a->young > CLEAR_RATIO * wait * a->share + CLIENTS_MIN;
 }
 
 bool hf_balance_waits_less(const struct hf_balance_average *a, double wait)
 {
-	return wait * a->share > CLEAR_RATIO * a->young + CHANCE_CLIENTS;
+	return wait * a->share > CLEAR_RATIO * a->young + CLIENTS_MIN;
 }
 
 /* The mean must agree, so that a single burst does not count. */
@@ -86,7 +86,7 @@ static bool has_grown(double recent, double mean, double usual, double slack)
 bool hf_balance_has_new_queue(const struct hf_balance_member *m)
 {
 	const double traffic = m->recent.clients / m->usual.clients;
-	const double slack = CHANCE_CLIENTS + QUEUE_S * m->recent.attempts / HF_LOAD_YOUNG_S;
+	const double slack = CLIENTS_MIN + QUEUE_S * m->recent.attempts / HF_LOAD_YOUNG_S;
 
 	return m->factor > HF_FACTOR_ONE &&
 	       (has_grown(m->recent.young, m->mean.young, m->usual.young * traffic, slack) ||

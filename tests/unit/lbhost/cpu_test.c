@@ -152,7 +152,7 @@ static void a_containers_quota_counts(void **state)
 
 static void a_template_units_cgroup_needs_no_backslash(void **state)
 {
-	char path[] = "system-my\\x2dapp.slice";
+	static char path[] = "system-my\\x2dapp.slice";
 
 	(void)state;
 	put("sys/fs/cgroup/cgroup.controllers", "cpu\n");
