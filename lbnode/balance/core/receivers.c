@@ -66,6 +66,10 @@ void hf_balance_limit_receivers(struct hf_balance_pool *pool, const struct hf_ba
 		if (hf_balance_is_suspect(m, norm, relieved.cost)) {
 			m->reason = HF_BALANCE_SUSPECT;
 			limit = 1;
+		} else if (pool->history.is_lasting && m->mean.attempts &&
+			   !hf_balance_keeps_connections(pool, m)) {
+			m->reason = HF_BALANCE_FAILING;
+			limit = 1;
 		} else if (may_rise(pool, m, &relieved)) {
 			limit = fmax(limit,
 				     RISE_MAX * m->recent.loaded_share / m->configured_share);

@@ -3,6 +3,8 @@
 
 #include <math.h>
 
+#include "lbnode/balance/core/symptoms.h"
+
 /* Connections are lacking if their number is this many standard deviations too low, and this
  * part. */
 #define LACK_DEVIATIONS 4
@@ -13,20 +15,14 @@ static bool is_lacking(double connections, double due)
 	return due - connections > fmax(LACK_DEVIATIONS * sqrt(due), LACK_PART * due);
 }
 
-/* A server that fails fast, or is full, has few connections too. But it does not keep new ones. */
-static bool keeps_connections(const struct hf_balance_pool *pool, const struct hf_balance_member *m)
-{
-	return m->mean.young > HF_BALANCE_KEPT_MIN * pool->history.kept * m->mean.attempts;
-}
-
 /* `held` is the pool's number of connections for each unit of weight. */
 static bool needs_refill(const struct hf_balance_pool *pool, const struct hf_balance_member *m,
 			 double held)
 {
 	const double due = held * m->weight;
 
-	return hf_balance_is_measured(m) && m->ceiling > 1 && keeps_connections(pool, m) &&
-	       (double)m->sample.connections < due &&
+	return hf_balance_is_measured(m) && m->ceiling > 1 &&
+	       hf_balance_keeps_connections(pool, m) && (double)m->sample.connections < due &&
 	       (m->factor > HF_FACTOR_ONE || is_lacking(m->mean.connections, due));
 }
 

@@ -94,6 +94,12 @@ bool hf_balance_has_new_queue(const struct hf_balance_member *m)
 			  m->usual.connections * fmax(traffic, 1), slack));
 }
 
+bool hf_balance_keeps_connections(const struct hf_balance_pool *pool,
+				  const struct hf_balance_member *m)
+{
+	return m->mean.young > HF_BALANCE_KEPT_MIN * pool->history.kept * m->mean.attempts;
+}
+
 bool hf_balance_is_suspect(const struct hf_balance_member *m, const struct hf_balance_norm *norm,
 			   double relieved_cost)
 {

@@ -33,6 +33,10 @@ bool hf_balance_waits_longer(const struct hf_balance_average *average, double wa
 bool hf_balance_waits_less(const struct hf_balance_average *average, double wait);
 /* Whether its clients wait much longer than before it was raised. */
 bool hf_balance_has_new_queue(const struct hf_balance_member *member);
+/* Whether its last new connections have stayed open like the others'. Those of a server that is
+ * full, or fails fast, do not. This shows even if they are few. */
+bool hf_balance_keeps_connections(const struct hf_balance_pool *pool,
+				  const struct hf_balance_member *member);
 /* Whether it has so little load that it may be answering with quick errors. `relieved_cost` is that
  * of the member whose clients it would get. */
 bool hf_balance_is_suspect(const struct hf_balance_member *member,
