@@ -131,6 +131,7 @@ add_library(holdfast_bpf STATIC
     bpf/array.c
     bpf/bpf_log.c
     bpf/bpffs.c
+    bpf/cgroup.c
     bpf/cls_bpf.c
     bpf/features.c
     bpf/growing_map.c

@@ -2,7 +2,6 @@
 #include "lbhost/setup/setup.h"
 
 #include <errno.h>
-#include <fcntl.h>
 #include <ifaddrs.h>
 #include <linux/rtnetlink.h>
 #include <stdlib.h>
@@ -114,22 +113,6 @@ static struct change *find_change(struct undo *r, const char *name)
 	return NULL;
 }
 
-/* Sets the sysctl with this path below /proc/sys. Returns its previous value, or a negative
- * errno. */
-static int set_sysctl(const char *name, int value)
-{
-	HF_AUTO_CLOSE int fd = open(HF_FORMAT("/proc/sys/%s", name), O_RDWR | O_CLOEXEC);
-	char text[16] = "";
-	int length, old_value;
-
-	if (fd < 0)
-		return -errno;
-	old_value = pread(fd, text, sizeof(text) - 1, 0) > 0 ? atoi(text) : -EIO;
-	length = snprintf(text, sizeof(text), "%d\n", value);
-	return old_value >= 0 && old_value != value && pwrite(fd, text, length, 0) < 0 ? -errno
-										       : old_value;
-}
-
 static bool is_sysctl(const char *name)
 {
 	return strncmp(name, SYSCTL, strlen(SYSCTL)) == 0;
@@ -140,7 +123,7 @@ static int set_value(const char *name, int value)
 	struct hf_prefix vips;
 
 	if (is_sysctl(name))
-		return set_sysctl(name, value);
+		return hf_sysctl_set(name, value);
 	if (strncmp(name, CLSACT, strlen(CLSACT)) == 0)
 		return hf_clsact_set(name + strlen(CLSACT), value);
 	return hf_prefix_parse(name, &vips) == 0 ? hf_local_route_set(&vips, RTPROT_STATIC, value)

@@ -7,7 +7,7 @@
 #ifndef HF_LBNODE_BPF_REJECT_H
 #define HF_LBNODE_BPF_REJECT_H
 
-#include "lbnode/bpf/other/reply.h"
+#include "lib/packet/reply.h"
 #include "lbnode/bpf/maps/rate_limit.h"
 
 #define HF_ICMP4_PORT_CODE 3

@@ -14,7 +14,7 @@
 #ifndef HF_LBNODE_BPF_TOO_BIG_H
 #define HF_LBNODE_BPF_TOO_BIG_H
 
-#include "lbnode/bpf/other/reply.h"
+#include "lib/packet/reply.h"
 #include "lbnode/bpf/other/fragment.h"
 
 /* If lbnode's event loop has been stalled for this long (four of its ticks), it may never fragment

@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
-/* Builds the replies that a node itself sends to clients from the VIP, such as ICMP errors. The
+/* Builds the replies that Holdfast itself sends to clients from the VIP, such as ICMP errors. The
  * client's frame is rewritten in place: it gets new headers, followed by the beginning of the
  * client's packet. `p` is always that packet. */
-#ifndef HF_LBNODE_BPF_OTHER_REPLY_H
-#define HF_LBNODE_BPF_OTHER_REPLY_H
+#ifndef HF_PACKET_REPLY_H
+#define HF_PACKET_REPLY_H
 
 #include "lib/packet/icmp.h"
 #include "lib/packet/l2.h"
