@@ -6,12 +6,15 @@
  *
  * On egress, the destination is rewritten to the VIP, and the tunnel header is added. The backend
  * replies directly, and on ingress the reply's source is rewritten to the placeholder.
+ *
+ * Programs on this node connect to the VIP from the same address. Their kernel does not see the
+ * probes' real tuples, so the source port is rewritten, too.
  */
 #include <linux/bpf.h>
 #include <linux/pkt_cls.h>
 #include <bpf/bpf_helpers.h>
 #include "lib/packet/growing.h"
-#include "lib/packet/parse.h"
+#include "lib/packet/tuple.h"
 #include "lbnode/bpf/hook/offloads.h"
 #include "lbnode/bpf/hot/outer.h"
 #include "lbnode/bpf/probe_types.h"
@@ -30,95 +33,66 @@ HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_placeholder,
 	       HF_PROBES_INITIAL);
 
-#define L2_LENGTH sizeof(struct ethhdr)
+#define L2_LENGTH  sizeof(struct ethhdr)
+#define PORT_TRIES 8
 
-/* Header offsets and fields of a probe or its reply. Neither has IP options or extension
- * headers. */
-struct packet_layout {
-	__u32 source_offset, destination_offset; /* offsets of the two IP addresses */
-	__u32 l4_offset;
-	__u8 family, protocol, tos;
-	__be16 source_port, destination_port;
-};
-
-static __always_inline bool parse_ports(void *data, void *end, struct packet_layout *p)
+static __always_inline bool parse_flow(struct __sk_buff *skb, struct hf_headers *h)
 {
-	const __be16 *ports = hf_bytes_at(data + p->l4_offset, 2 * sizeof(*ports), end);
-
-	if (!ports)
-		return false;
-	p->source_port = ports[0];
-	p->destination_port = ports[1];
-	return p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP;
+	return hf_load_headers(skb, L2_LENGTH, h) && h->fragment == HF_UNFRAGMENTED &&
+	       hf_has_ports(h);
 }
 
-/* Fills *p. Returns false unless the packet is unfragmented TCP or UDP. */
-static __always_inline bool parse_layout(struct __sk_buff *skb, struct packet_layout *p)
+/* Gives the tuple of a probe's replies a port that no client on this node has. A probe with a
+ * client's tuple would reset its connection. connect(2) prefers even ports, so probes get odd
+ * ones. */
+static __always_inline void avoid_clients(struct __sk_buff *skb, struct hf_tuple *reply)
 {
-	/* Read the field only once: clang 19 would otherwise keep its address, which the verifier
-	 * refuses. */
-	const __be16 protocol = skb->protocol;
-	void *data = (void *)(long)skb->data, *end = (void *)(long)skb->data_end;
-	const struct iphdr *ip = hf_bytes_at(data + L2_LENGTH, sizeof(*ip), end);
-	const struct ipv6hdr *ip6;
-
-	if (protocol == bpf_htons(ETH_P_IP)) {
-		/* 0x3fff covers the "more fragments" flag and the fragment offset. */
-		if (!ip || ip->ihl != 5 || ip->frag_off & bpf_htons(0x3fff))
-			return false;
-		p->family = 4;
-		p->protocol = ip->protocol;
-		p->tos = ip->tos;
-		p->source_offset = L2_LENGTH + offsetof(struct iphdr, saddr);
-		p->destination_offset = L2_LENGTH + offsetof(struct iphdr, daddr);
-		p->l4_offset = L2_LENGTH + sizeof(*ip);
-		return parse_ports(data, end, p);
-	}
-	ip6 = hf_bytes_at(data + L2_LENGTH, sizeof(*ip6), end);
-	if (protocol != bpf_htons(ETH_P_IPV6) || !ip6)
-		return false;
-	p->family = 6;
-	p->protocol = ip6->nexthdr;
-	p->tos = 0;
-	p->source_offset = L2_LENGTH + offsetof(struct ipv6hdr, saddr);
-	p->destination_offset = L2_LENGTH + offsetof(struct ipv6hdr, daddr);
-	p->l4_offset = L2_LENGTH + sizeof(*ip6);
-	return parse_ports(data, end, p);
+	reply->destination_port |= bpf_htons(1);
+	for (int i = 1; i <= PORT_TRIES && hf_match_socket(skb, reply) == HF_CONNECTED_SOCKET; i++)
+		reply->destination_port ^= bpf_htons(2 * i);
 }
 
-/* Replaces the IP address at offset `at` by `new`, and updates the checksums. Stores the old
- * address in `old`. Returns 0 on success. */
-static __always_inline int rewrite_address(struct __sk_buff *skb, const struct packet_layout *p,
-					   __u32 at, __u32 *old, const __u32 *new)
+static __always_inline struct hf_probe_reply_key reply_key_of(const struct hf_tuple *reply)
 {
-	__u32 length = p->family == 4 ? 4 : 16;
-	__u32 checksum_offset = p->l4_offset + (p->protocol == IPPROTO_TCP ? 16 : 6);
-	__u64 flags = BPF_F_PSEUDO_HDR | (p->protocol == IPPROTO_UDP ? BPF_F_MARK_MANGLED_0 : 0);
-	__s64 difference;
+	return (struct hf_probe_reply_key){
+		.vip = { reply->source[0], reply->source[1], reply->source[2], reply->source[3] },
+		.vip_port = reply->source_port,
+		.own_port = reply->destination_port,
+		.family = reply->family,
+		.protocol = reply->protocol,
+	};
+}
 
-	if (p->family == 4) {
-		if (bpf_skb_load_bytes(skb, at, old, 4) ||
-		    bpf_l3_csum_replace(skb, L2_LENGTH + offsetof(struct iphdr, check), old[0],
-					new[0], 4))
-			return -1;
-		difference = bpf_csum_diff(old, 4, (__be32 *)new, 4, 0);
-	} else {
-		if (bpf_skb_load_bytes(skb, at, old, 16))
-			return -1;
-		difference = bpf_csum_diff(old, 16, (__be32 *)new, 16, 0);
-	}
-	if (bpf_l4_csum_replace(skb, checksum_offset, 0, difference, flags))
-		return -1;
-	/* bpf_l4_csum_replace() assumes that the packet checksum reported by the NIC changes, as it
-	 * does with IPv4's header checksum. IPv6 has no header checksum, so storing the new address
-	 * must compensate. */
-	return length == 4 ? bpf_skb_store_bytes(skb, at, new, 4, 0)
-			   : bpf_skb_store_bytes(skb, at, new, 16, BPF_F_RECOMPUTE_CSUM);
+/* Rewrites the destination to the VIP, and stores the placeholder for the reply. Returns false on
+ * failure. */
+static __always_inline bool address_to_vip(struct __sk_buff *skb, const struct hf_headers *h,
+					   const __u32 *vip)
+{
+	struct hf_probe_placeholder placeholder = { .port = h->tuple.source_port };
+	struct hf_probe_reply_key key;
+	struct hf_tuple reply, to;
+
+	__builtin_memcpy(placeholder.address, h->tuple.destination, sizeof(placeholder.address));
+	hf_tuple_reverse(&reply, &h->tuple);
+	__builtin_memcpy(reply.source, vip, sizeof(reply.source));
+	avoid_clients(skb, &reply);
+	key = reply_key_of(&reply);
+	hf_tuple_reverse(&to, &reply);
+	return !hf_store_tuple(skb, h, &to) && !hf_growing_update(answers, &key, &placeholder);
+}
+
+static __always_inline __u8 read_tos(struct __sk_buff *skb, __u8 family)
+{
+	__u8 tos = 0;
+
+	if (family == 4)
+		bpf_skb_load_bytes(skb, L2_LENGTH + offsetof(struct iphdr, tos), &tos, 1);
+	return tos;
 }
 
 /* Adds the backend's tunnel header and the next hop's Ethernet header, and redirects the packet.
  * Returns a tc action. */
-static __always_inline int encapsulate(struct __sk_buff *skb, const struct packet_layout *p,
+static __always_inline int encapsulate(struct __sk_buff *skb, const struct hf_tuple *p,
 				       const struct hf_backend *backend,
 				       const struct hf_nexthop *nexthop)
 {
@@ -127,7 +101,7 @@ static __always_inline int encapsulate(struct __sk_buff *skb, const struct packe
 	const struct hf_inner_info in = {
 		.entropy = bpf_ntohs(p->source_port),
 		.length = skb->len - L2_LENGTH,
-		.tos = p->tos,
+		.tos = read_tos(skb, p->family),
 		.family = p->family,
 	};
 	struct ethhdr *eth;
@@ -163,17 +137,15 @@ SEC("tc")
 int holdfast_probe_out(struct __sk_buff *skb)
 {
 	__u32 key = skb->mark & 0xffff;
-	struct hf_probe_reply_key reply_key = { 0 };
-	struct hf_probe_placeholder placeholder = { 0 };
 	const struct hf_tunnel_target *target;
 	const struct hf_backend *backend;
 	const struct hf_nexthop *nexthop;
-	struct packet_layout p;
+	struct hf_headers h = {};
 
 	if (skb->mark >> 16 != HF_PROBE_MARK)
 		return TC_ACT_UNSPEC;
 	target = bpf_map_lookup_elem(&targets, &key);
-	if (!target || !parse_layout(skb, &p) || p.family != target->family)
+	if (!target || !parse_flow(skb, &h) || h.tuple.family != target->family)
 		return TC_ACT_SHOT;
 	key = target->backend;
 	backend = bpf_map_lookup_elem(&backends, &key);
@@ -181,43 +153,31 @@ int holdfast_probe_out(struct __sk_buff *skb)
 		return TC_ACT_SHOT;
 	key = backend->nexthop;
 	nexthop = bpf_map_lookup_elem(&nexthops, &key);
-	if (!nexthop || !nexthop->ifindex)
+	if (!nexthop || !nexthop->ifindex || !address_to_vip(skb, &h, target->vip))
 		return TC_ACT_SHOT;
-	__builtin_memcpy(reply_key.vip, target->vip, sizeof(reply_key.vip));
-	reply_key.vip_port = p.destination_port;
-	reply_key.own_port = p.source_port;
-	reply_key.family = p.family;
-	reply_key.protocol = p.protocol;
-	/* Rewrite the destination to the VIP, and store the placeholder for the reply. */
-	if (rewrite_address(skb, &p, p.destination_offset, placeholder.address, reply_key.vip) ||
-	    hf_growing_update(answers, &reply_key, &placeholder))
-		return TC_ACT_SHOT;
-	return encapsulate(skb, &p, backend, nexthop);
+	return encapsulate(skb, &h.tuple, backend, nexthop);
 }
 
-/* Ingress: rewrites the source of a probe's reply, so that the probe's socket accepts it. */
+/* Ingress: rewrites a probe's reply, so that the probe's socket accepts it. */
 SEC("tc")
 int holdfast_probe_in(struct __sk_buff *skb)
 {
-	struct hf_probe_reply_key reply_key = { 0 };
-	const struct hf_probe_placeholder *found;
-	struct hf_probe_placeholder placeholder;
-	__u32 vip[4];
-	struct packet_layout p;
+	const struct hf_probe_placeholder *placeholder;
+	struct hf_probe_reply_key key;
+	struct hf_headers h = {};
+	struct hf_tuple to;
 
-	if (!parse_layout(skb, &p))
+	if (!parse_flow(skb, &h))
 		return TC_ACT_UNSPEC;
-	if (p.family == 4 ? bpf_skb_load_bytes(skb, p.source_offset, reply_key.vip, 4)
-			  : bpf_skb_load_bytes(skb, p.source_offset, reply_key.vip, 16))
+	key = reply_key_of(&h.tuple);
+	placeholder = hf_growing_lookup(answers, &key);
+	if (!placeholder)
 		return TC_ACT_UNSPEC;
-	reply_key.vip_port = p.source_port;
-	reply_key.own_port = p.destination_port;
-	reply_key.family = p.family;
-	reply_key.protocol = p.protocol;
-	found = hf_growing_lookup(answers, &reply_key);
-	if (!found)
+	to = h.tuple;
+	__builtin_memcpy(to.source, placeholder->address, sizeof(to.source));
+	to.destination_port = placeholder->port;
+	/* The entry outlives its probe, and a client may have the port now. */
+	if (hf_match_socket(skb, &to) != HF_CONNECTED_SOCKET)
 		return TC_ACT_UNSPEC;
-	placeholder = *found;
-	return rewrite_address(skb, &p, p.source_offset, vip, placeholder.address) ? TC_ACT_SHOT
-										   : TC_ACT_UNSPEC;
+	return hf_store_tuple(skb, &h, &to) ? TC_ACT_SHOT : TC_ACT_UNSPEC;
 }

@@ -31,9 +31,10 @@ struct hf_probe_reply_key {
 };
 
 /* The value of the map `answers`: the placeholder address to which the probe's socket is
- * connected. */
+ * connected, and that socket's own port. */
 struct hf_probe_placeholder {
 	__u32 address[4];
+	__be16 port, reserved;
 };
 
 #endif

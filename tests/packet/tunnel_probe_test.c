@@ -7,12 +7,14 @@
 #include <linux/pkt_cls.h>
 #include <netinet/in.h>
 #include <string.h>
+#include <unistd.h>
 
 #include "lbnode/bpf/probe_types.h"
 #include "lbnode/bpf/maps/types.h"
 #include "lib/packet/base.h"
 #include "tests/frame.h"
 #include "tests/packet/outer.h"
+#include "tests/packet/sockets.h"
 #include "tests/unit/unit.h"
 #include "probe.skel.h"
 
@@ -31,6 +33,7 @@ static uint32_t out_length;
 static int begin(void **state)
 {
 	(void)state;
+	sockets_enter_namespace();
 	programs = probe_bpf__open_and_load();
 	return programs ? 0 : -1;
 }
@@ -94,26 +97,42 @@ static void check_bytes(const uint8_t *bytes, const struct frame *expected)
 	assert_memory_equal(bytes, expected->bytes + expected->l3, expected->length - expected->l3);
 }
 
-/* To a peer that is nobody, and from the VIP back. */
-static void probe(int family, uint8_t protocol)
+/* To a peer that is nobody, and from the VIP back. `port` is the probe's on the wire. */
+static void probe(int family, uint8_t protocol, uint16_t port)
 {
 	const char *node = family == 4 ? NODE4 : NODE6, *peer = family == 4 ? BACKEND4 : BACKEND6;
 	const char *vip = family == 4 ? VIP4 : VIP6;
+	const int fd = sockets_connect(protocol, node, 40000, peer, 80);
 	struct frame sent, expected;
 	struct outer o;
 
 	frame_flow(&sent, protocol, node, 40000, peer, 80, HF_TCP_SYN, 11);
-	frame_flow(&expected, protocol, node, 40000, vip, 80, HF_TCP_SYN, 11);
+	frame_flow(&expected, protocol, node, port, vip, 80, HF_TCP_SYN, 11);
 	assert_int_equal(run(programs->progs.holdfast_probe_out, &sent, MARK | 5), TC_ACT_REDIRECT);
 	assert_null(outer_decode(out, out_length, &o));
 	assert_int_equal(o.macs[5], 9);
 	assert_int_equal(o.inner_length, expected.length - expected.l3);
 	check_bytes(o.inner, &expected);
 
-	frame_flow(&sent, protocol, vip, 80, node, 40000, HF_TCP_SYN | HF_TCP_ACK, 7);
+	frame_flow(&sent, protocol, vip, 80, node, port, HF_TCP_SYN | HF_TCP_ACK, 7);
 	frame_flow(&expected, protocol, peer, 80, node, 40000, HF_TCP_SYN | HF_TCP_ACK, 7);
 	assert_int_equal(run(programs->progs.holdfast_probe_in, &sent, 0), (uint32_t)TC_ACT_UNSPEC);
 	check_bytes(out + sent.l3, &expected);
+
+	/* The port may now be a client's. */
+	close(fd);
+	run(programs->progs.holdfast_probe_in, &sent, 0);
+	check_bytes(out + sent.l3, &sent);
+}
+
+static void port_of_a_client_is_avoided(void **state)
+{
+	const int client = sockets_connect(IPPROTO_TCP, NODE4, 40001, VIP4, 80);
+
+	(void)state;
+	set_way(HF_ENCAP_IPIP_OVER_IPV4, 4);
+	probe(4, IPPROTO_TCP, 40003);
+	close(client);
 }
 
 static void through_every_tunnel_and_back(void **state)
@@ -125,8 +144,8 @@ static void through_every_tunnel_and_back(void **state)
 	for (size_t i = 0; i < sizeof(encapsulations); i++) {
 		for (int family = 4; family <= 6; family += 2) {
 			set_way(encapsulations[i], family);
-			probe(family, IPPROTO_TCP);
-			probe(family, IPPROTO_UDP);
+			probe(family, IPPROTO_TCP, 40001);
+			probe(family, IPPROTO_UDP, 40001);
 		}
 	}
 }
@@ -176,6 +195,7 @@ int main(void)
 {
 	const struct CMUnitTest tests[] = {
 		cmocka_unit_test(through_every_tunnel_and_back),
+		cmocka_unit_test(port_of_a_client_is_avoided),
 		cmocka_unit_test(others_are_left_alone),
 		cmocka_unit_test(what_has_no_way_is_dropped),
 	};
