@@ -48,7 +48,8 @@ add_dependencies(lab_programs lbnode syncd lbbgp lbhost lbctl responder flowload
 # lab_test(NAME COMMAND...): as many run at once as tests/run makes room for (resource groups). The gate has these; the
 # others have the label "slow".
 set(gate services reload big_transfers all_start_anew gossip rehash node_death drain health lbctl_shows chaos
-    chaos_of_homes gratuitous_arp_failover access_control dual_stack_seeds lab_users verified_changes closed_ports)
+    chaos_of_homes gratuitous_arp_failover access_control dual_stack_seeds lab_users verified_changes closed_ports
+    own_clients)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
@@ -78,8 +79,8 @@ set(standalone_scenarios
     access_control arp_side_effects backend_firewalls bgp_and_bfd_examples closed_ports config_rollback
     dual_stack_seeds gossip_diagnostics gratuitous_arp_failover gro_vxlan_overlay idle_resets keepalived_active_standby
     keepalived_other_ports keepalived_replace_refused kernel_state_networkd lab_users large_datagrams lvs_directors
-    new_node no_false_failover override_persistence rejoin_and_graceful_shutdown removed_udp_server spare_backup
-    startup_failures tc_hook unchecked_pool verified_changes veth_tc_fallback)
+    new_node no_false_failover override_persistence own_clients rejoin_and_graceful_shutdown removed_udp_server
+    spare_backup startup_failures tc_hook unchecked_pool verified_changes veth_tc_fallback)
 foreach(scenario ${standalone_scenarios})
     lab_test(${scenario} ${here}/scenarios/${scenario}.sh)
 endforeach()

@@ -43,7 +43,7 @@ add_executable(lbhost
     setup/outage.c
     setup/setup.c
     vips.c)
-target_link_libraries(lbhost PRIVATE holdfast_bpf holdfast_next_hop host_bpf host_tc_bpf PkgConfig::JANSSON
+target_link_libraries(lbhost PRIVATE holdfast_hairpin holdfast_next_hop host_bpf host_tc_bpf PkgConfig::JANSSON
                       PkgConfig::MNL PkgConfig::UV)
 
 # install.sh as a C string, after the units as its variables. A package does that work itself.

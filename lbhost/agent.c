@@ -104,8 +104,12 @@ static void on_network(uv_poll_t *handle, int status, int events)
 		a->has_hiding_routes |= got < 0;
 	}
 	a->has_changed = true;
-	if (is_stale)
+	if (is_stale) {
 		hf_host_refresh_addresses(&a->host);
+		/* A new bridge's first container starts at once. */
+		hf_hairpin_on_network_change(a->host.hairpin);
+		hf_host_update_hairpin(&a->host);
+	}
 	if (status < 0)
 		uv_poll_start(handle, UV_READABLE, on_network);
 }

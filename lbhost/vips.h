@@ -10,12 +10,6 @@
 #include "lbhost/bpf/types.h"
 #include "lib/net/address.h"
 
-/* The warning for a prefix of VIPs that is local as a whole, and its remedy. */
-#define HF_VIPS_LOCAL_WARNING                                                                   \
-	"is local as a whole: this host answers itself for all of these VIPs, and can't reach " \
-	"those of other pools"
-#define HF_VIPS_REMEDY "If it must, name only the VIPs that it serves, by a --vip each."
-
 /* Converts an address from the form that the BPF maps use. */
 static inline struct hf_address hf_address_of_key(const struct hf_host_address *key)
 {

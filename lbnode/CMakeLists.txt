@@ -2,6 +2,7 @@
 # does not link (scripts/rooms checks the includes, too).
 bpf_object(lb_bpf bpf/lb.bpf.c)
 bpf_object(lb_tc_bpf bpf/lb_tc.bpf.c)
+bpf_object(hairpin_bpf bpf/hairpin.bpf.c)
 bpf_object(probe_bpf bpf/probe.bpf.c)
 bpf_object(sample_bpf bpf/sample.bpf.c)
 bpf_object(sample_tc_bpf bpf/sample_tc.bpf.c)
@@ -357,6 +358,16 @@ add_library(lbnode_own_backend STATIC
     own_backend/own_backend.c)
 target_link_libraries(lbnode_own_backend PUBLIC lbnode_homes lbnode_drains)
 
+# Each host's role in each service. Without I/O.
+add_library(lbnode_hairpin_core STATIC hairpin/core/host_roles.c)
+target_link_libraries(lbnode_hairpin_core PUBLIC lbnode_plan_core)
+
+# The connections of nodes and backends to VIPs.
+add_library(lbnode_hairpin STATIC
+    hairpin/node_hairpin.c
+    hairpin/role_sender.c)
+target_link_libraries(lbnode_hairpin PUBLIC lbnode_homes lbnode_hairpin_core holdfast_hairpin hairpin_bpf)
+
 # The state machine of the configuration. Without I/O.
 add_library(lbnode_config_core STATIC
     config/core/journal.c
@@ -442,4 +453,4 @@ target_link_libraries(lbnode_control PUBLIC lbnode_balance lbnode_reach lbnode_c
                       lbnode_control_core lbnode_migration_core m)
 
 add_executable(lbnode events.c warm_start.c loop_steps.c main.c open_steps.c run.c steps.c)
-target_link_libraries(lbnode PRIVATE lbnode_control lbnode_resets lbnode_migration)
+target_link_libraries(lbnode PRIVATE lbnode_control lbnode_hairpin lbnode_resets lbnode_migration)

@@ -22,6 +22,7 @@
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/drains/auto_drain.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/hairpin/node_hairpin.h"
 #include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/migration/core/entries.h"
@@ -63,8 +64,10 @@ static void on_netlink_readable(uv_poll_t *handle, int status, int events)
 	(void)events;
 	hf_forwarding_on_netlink(p->forwarding, &changes);
 	hf_reconcile_add_changes(&p->reconcile, &changes);
-	if (changes.routes)
+	if (changes.routes) {
 		hf_vip_probes_on_route_change(&p->vip_probes);
+		hf_node_hairpin_on_route_change(p->hairpin);
+	}
 	hf_interfaces_reattach(&p->interfaces);
 	if (changes.routes)
 		hf_auto_interfaces_add_default_routes(&p->interfaces);
@@ -154,6 +157,7 @@ static void on_tick(uv_timer_t *timer)
 	hf_changes_tick(p->changes);
 	hf_drain_sync_learn(&p->drain_sync);
 	hf_home_updater_tick(p->home_updater);
+	hf_node_hairpin_tick(p->hairpin);
 	hf_reset_sender_tick(&p->reset_sender);
 	hf_drain_sync_share_backends(&p->drain_sync);
 	hf_auto_drain_tick(&drainer, hf_planner_plan(p->planner), p->backends, &p->homes->agents);

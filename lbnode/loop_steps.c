@@ -8,6 +8,7 @@
 #include "lbnode/config/changes.h"
 #include "lbnode/control/control.h"
 #include "lbnode/events.h"
+#include "lbnode/hairpin/node_hairpin.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/network/path_probes.h"
 #include "lbnode/network/uplink_probes.h"
@@ -57,6 +58,11 @@ static void stop_passive_health(struct hf_parts *p)
 static void stop_balancer(struct hf_parts *p)
 {
 	hf_balancer_stop(p->balancer);
+}
+
+static void stop_hairpin(struct hf_parts *p)
+{
+	hf_node_hairpin_stop(p->hairpin);
 }
 
 static int start_flows(struct hf_parts *p)
@@ -435,6 +441,7 @@ const struct hf_start_step hf_loop_steps[] = {
 	{ "probes and lists", NULL, stop_home_updater },
 	{ "reports", start_passive_health, stop_passive_health },
 	{ "load reports", NULL, stop_balancer },
+	{ "roles of backends", NULL, stop_hairpin },
 	{ "questions and fragments", start_flows, stop_flows },
 	{ "plans", start_planner, stop_planner },
 	{ "service files", start_reload, stop_reload },

@@ -19,6 +19,7 @@
 #include "lbnode/control/control.h"
 #include "lbnode/events.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/hairpin/node_hairpin.h"
 #include "lbnode/homes/core/all_homes.h"
 #include "lbnode/homes/home_updater.h"
 #include "lbnode/migration/migration.h"
@@ -534,6 +535,27 @@ static void close_balancer(struct hf_parts *p)
 	p->balancer = NULL;
 }
 
+static int open_hairpin(struct hf_parts *p)
+{
+	const struct hf_node_hairpin_deps deps = {
+		.lbnode = &p->lbnode,
+		.planner = p->planner,
+		.forwarding = p->forwarding,
+		.backends = p->backends,
+		.home_updater = p->home_updater,
+		.readiness = &p->readiness,
+		.interfaces = &p->interfaces,
+	};
+
+	return hf_node_hairpin_open(&p->hairpin, &deps);
+}
+
+static void close_hairpin(struct hf_parts *p)
+{
+	hf_node_hairpin_delete(p->hairpin);
+	p->hairpin = NULL;
+}
+
 /* Sets up the exchange of draining services and backends with the other nodes. */
 static int open_drain_sync(struct hf_parts *p)
 {
@@ -641,6 +663,7 @@ const struct hf_start_step hf_open_steps[] = {
 	{ "resets", open_resets, close_resets },
 	{ "passive health", open_passive_health, close_passive_health },
 	{ "balancer", open_balancer, close_balancer },
+	{ "hairpin", open_hairpin, close_hairpin },
 	{ "shared drains", open_drain_sync, NULL },
 	{ "probes for VIPs", open_vip_probes, close_vip_probes },
 	/* All tables are populated now, so packets may arrive. */

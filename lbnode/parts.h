@@ -81,6 +81,8 @@ struct hf_parts {
 	struct hf_balancer *balancer;
 	/* A backend that runs on this node itself. */
 	struct hf_own_backend own_backend;
+	/* The connections of this node and of backends to VIPs. */
+	struct hf_node_hairpin *hairpin;
 
 	/* Interfaces, routes and paths: */
 	struct hf_netlink *netlink;

@@ -26,6 +26,7 @@
 #include "lib/bpf/cls_bpf.h"
 #include "lib/config/file_access.h"
 #include "lib/daemon/preflight.h"
+#include "lib/hairpin/hairpin.h"
 #include "lib/daemon/user.h"
 #include "lib/nic/other_nics.h"
 
@@ -71,6 +72,7 @@ int hf_lbnode_detach(const char *instance)
 	hf_other_nics_restore_arp(instance);
 	hf_detours_remove();
 	hf_config_free(config);
+	hf_hairpin_remove(instance, HF_TC_HANDLE_NODE_HAIRPIN);
 	err = hf_attachment_remove(instance);
 	if (!err) {
 		hf_reconcile_set_local_routes(instance, NULL);

@@ -5,6 +5,7 @@ add_library(holdfast STATIC
     backend/host_fault.c
     backend/options_file.c
     backend/service_report.c
+    backend/service_roles.c
     backend/load_report.c
     base/lateness.c
     base/log.c
@@ -150,3 +151,12 @@ bpf_object(features_bpf bpf/features.bpf.c)
 target_link_libraries(holdfast_bpf PRIVATE features_bpf)
 # Only libbpf calls what module_btf.c defines.
 target_link_options(holdfast_bpf INTERFACE -Wl,--undefined=bpf_btf_get_next_id)
+
+# A host's own connections to VIPs.
+add_library(holdfast_hairpin STATIC
+    hairpin/containers.c
+    hairpin/hairpin.c
+    hairpin/hooks.c
+    hairpin/path.c
+    hairpin/tables.c)
+target_link_libraries(holdfast_hairpin PUBLIC holdfast_bpf)

@@ -136,8 +136,7 @@ static void review_argument(struct review *r, const char *word)
 			r, "depends on keepalived, which will not run; let it exit with 1 when the "
 			   "service fails");
 	if (vip)
-		report_loss(r,
-			    "uses the VIP %s, which is local on the standby, too; test 127.0.0.1",
+		report_loss(r, "uses the VIP %s, which leads to the active server; test 127.0.0.1",
 			    HF_ADDRESS_STR(&vip->address));
 	review_path(r, skip_short_options(word));
 	if (value)

@@ -11,6 +11,7 @@
 #include "lbhost/bpf/close_events.h"
 #include "lbhost/bpf/selftest.h"
 #include "lbhost/bpf/conn_sampling.h"
+#include "lib/hairpin/bpf/receive.h"
 #include "lib/packet/l2.h"
 #include "lib/packet/source.h"
 
@@ -181,14 +182,16 @@ HF_INLINE bool hf_is_nested(const struct hf_packet *inner, enum hf_parsed parsed
 	return inner->protocol == IPPROTO_IPIP || inner->protocol == IPPROTO_IPV6;
 }
 
-/* Whether the inner source address can be a client's. A client can't have an address of this host,
- * such as the VIP, nor one that is invalid for any host. */
+/* Whether the inner source address can be a client's. A client can't have an address that is
+ * invalid for any host, nor one of this host, such as the VIP. Only the hairpin's may come back,
+ * and hf_hairpin_receive() checks those packets. */
 HF_INLINE bool hf_has_valid_source(const struct hf_packet *inner)
 {
 	struct hf_host_address key = hf_host_address(inner->source, inner->family);
 
 	return hf_is_host_address(inner->source, inner->family) &&
-	       !bpf_map_lookup_elem(&local_addresses, &key);
+	       (!bpf_map_lookup_elem(&local_addresses, &key) ||
+		hf_is_hairpin_source(inner->source, inner->destination, inner->family));
 }
 
 /* Whether the inner packet's destination is a VIP. The test keeps a sender that forges a node's

@@ -5,13 +5,14 @@
  *
  * The backend's programs. holdfast_in (XDP) decapsulates the nodes' tunnel packets, holdfast_ports
  * (tc) steers them to their services, and holdfast_out (tc) handles outgoing packets. The other
- * programs run at sockets (sk_lookup.h, udp_reply.h), or on the loopback device (gro.h).
+ * programs run at sockets (sk_lookup.h, udp_reply.h), or on the loopback device (gro.h, hairpin.h).
  */
 #include <linux/if_packet.h>
 #include "lbhost/bpf/sk_lookup.h"
 #include "lbhost/bpf/clamp.h"
 #include "lbhost/bpf/fast_path.h"
 #include "lbhost/bpf/gro.h"
+#include "lbhost/bpf/hairpin.h"
 #include "lbhost/bpf/receive.h"
 #include "lib/packet/own_backend.h"
 
@@ -130,7 +131,7 @@ int holdfast_ports(struct __sk_buff *skb)
 	if (hf_needs_delivery_setup(
 		    hf_peek_at_protocol((void *)(long)skb->data, (void *)(long)skb->data_end)))
 		hf_prepare_delivery(skb);
-	return TC_ACT_UNSPEC; /* lets other tc programs run, too */
+	return hf_hairpin_receive(skb);
 }
 
 SEC("tc")

@@ -107,6 +107,7 @@ HF_INLINE bool hf_fill_probe_reply(hf_context *ctx, const struct hf_tunnel_offse
 	probe->changes = service_changes;
 	probe->host_version = HF_LBHOST_VERSION;
 	probe->ticket = ticket;
+	hf_renew_lease();
 	return true;
 }
 

@@ -149,6 +149,7 @@ static int load_programs(struct hf_host *host, const struct hf_host_cookie *cook
 	hf_socket_programs_prepare(bpf, needs_socket_steering(s));
 	hf_growing_map_prepare_lru(bpf->maps.askers);
 	host->askers = HF_GROWING_MAP_OF(bpf, askers, HF_HOST_UDP_CLIENTS_MAX);
+	hf_hairpin_reuse_maps(s->instance, bpf->obj);
 	return host_bpf__load(bpf);
 }
 
@@ -274,9 +275,11 @@ int hf_host_open(struct hf_host *h, const struct hf_host_settings *settings,
 		err = store_mappings(h);
 	if (!err)
 		err = hf_host_refresh_addresses(h);
-	if (!err)
-		refresh_namespaces(h);
-	return err;
+	if (err)
+		return err;
+	refresh_namespaces(h);
+	h->hairpin = hf_hairpin_new(settings->instance, h->bpf->obj, HF_TC_HANDLE_HOST_HAIRPIN);
+	return h->hairpin ? 0 : -ENOMEM;
 }
 
 void hf_host_close(struct hf_host *host)
@@ -286,6 +289,7 @@ void hf_host_close(struct hf_host *host)
 		close(host->list_link);
 	ring_buffer__free(host->claims);
 	hf_growing_map_close(&host->askers);
+	hf_hairpin_delete(host->hairpin);
 	host_bpf__destroy(host->bpf);
 }
 
@@ -362,6 +366,23 @@ static int pin_in_bpffs(const struct hf_host *host)
 				  bpf_program__fd(b->progs.holdfast_in));
 }
 
+void hf_host_update_hairpin(const struct hf_host *host)
+{
+	const struct hf_host_settings *s = host->settings;
+
+	hf_hairpin_tick(host->hairpin, (struct hf_nic_names){ s->interface, s->interface_count });
+}
+
+/* Lets this host's own clients use mapped ports before any node has been heard. */
+static void start_hairpin(const struct hf_host *host)
+{
+	const struct hf_host_settings *s = host->settings;
+
+	for (uint32_t i = 0; i < s->mapping_count && !s->vips_are_translated; i++)
+		hf_hairpin_add_vip(host->hairpin, &s->mapping[i].vip);
+	hf_host_update_hairpin(host);
+}
+
 int hf_host_attach(struct hf_host *host)
 {
 	const char *instance = host->settings->instance;
@@ -372,7 +393,11 @@ int hf_host_attach(struct hf_host *host)
 	if (!err)
 		err = hf_socket_programs_attach(instance, host->bpf);
 	host->has_socket_programs = hf_socket_programs_are_attached(instance, host->bpf);
-	return err ? err : pin_in_bpffs(host);
+	if (!err)
+		err = pin_in_bpffs(host);
+	if (!err)
+		start_hairpin(host);
+	return err;
 }
 
 static int restore_socket_programs(struct hf_host *host)
@@ -392,10 +417,14 @@ static int restore_socket_programs(struct hf_host *host)
 void hf_host_restore(struct hf_host *host, bool filters_changed)
 {
 	const struct hf_host_settings *s = host->settings;
+	const uint32_t host_link = hf_netlink_get_ifindex(HF_HOST_LINK);
 	int err;
 
 	refresh_namespaces(host); /* a container may have a new namespace */
-	host->bpf->bss->host_link_ifindex = hf_netlink_get_ifindex(HF_HOST_LINK);
+	if (filters_changed || host_link != host->bpf->bss->host_link_ifindex)
+		hf_hairpin_on_network_change(host->hairpin);
+	host->bpf->bss->host_link_ifindex = host_link;
+	hf_host_update_hairpin(host);
 	if (filters_changed || hf_tc_has_tcx())
 		hf_hooks_restore_filters(s, host->bpf);
 	hf_gro_splitter_update(s->instance, host->bpf);

@@ -23,6 +23,7 @@
 #include "lib/bpf/xdp_attempt.h"
 #include "lib/backend/connection_list.h"
 #include "lib/config/config.h"
+#include "lib/hairpin/hairpin.h"
 
 #define HF_HOST_INTERFACES_MAX 16
 
@@ -106,6 +107,7 @@ struct hf_host {
 	const struct hf_host_settings *settings;
 	struct host_bpf *bpf;
 	struct hf_growing_map askers;
+	struct hf_hairpin *hairpin;
 	/* The BPF ring of claims, which tell nodes that this host has a connection. Consuming the
 	 * ring sends them. */
 	struct ring_buffer *claims;
@@ -134,6 +136,9 @@ int hf_host_attach(struct hf_host *host);
  * recreated. Also updates the services' namespaces. Call it about once a second. `filters_changed`
  * is true if the kernel has reported a possible change of tc's filters. */
 void hf_host_restore(struct hf_host *host, bool filters_changed);
+
+/* Applies changes of the host's roles, or of its network, to the hairpin. */
+void hf_host_update_hairpin(const struct hf_host *host);
 
 /* Makes the replies to nodes' probes say that lbhost's daemon runs, and that the list of this
  * host's connections is served on `port` (0: not served). This expires, so call it about once a

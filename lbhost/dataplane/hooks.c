@@ -284,8 +284,10 @@ static bool detach_any(void *instance, const char *bpffs_pin)
 
 int hf_hooks_detach(const char *instance)
 {
-	int err = hf_bpffs_unpin(instance, detach_any, (void *)instance);
+	int err;
 
+	hf_hairpin_remove(instance, HF_TC_HANDLE_HOST_HAIRPIN);
+	err = hf_bpffs_unpin(instance, detach_any, (void *)instance);
 	hf_gro_splitter_detach(instance);
 	if (!err)
 		hf_bpffs_remove_dir(instance);

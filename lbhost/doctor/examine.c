@@ -188,9 +188,6 @@ static void check_listed_vip(struct examination *e, const struct hf_prefix *vip)
 	if (hf_next_hop_find(&sample, NULL, &hop) == 0 && hop.is_local) {
 		check_vip(e, vip, hop.interface);
 		check_routes(e, vip);
-		if (!hf_prefix_is_host(vip))
-			add_finding(e, DOUBTFUL, hf_vips_format(vip, text), HF_VIPS_REMEDY,
-				    HF_VIPS_LOCAL_WARNING);
 		return;
 	}
 	/* The prefix's first address is not local. That need not be a fault: the host may serve

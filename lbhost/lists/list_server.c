@@ -29,8 +29,8 @@ struct list_request {
 	uv_write_t write;
 	struct hf_list_server *server;
 	struct hf_address peer;
-	uint8_t bytes[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
-	size_t used, size;
+	uint8_t header[HF_CONN_LIST_REQUEST_SIZE], *body;
+	size_t used, size; /* of both together */
 	struct hf_conn_list_request parsed;
 	/* `min_started_at`: the node accepts only a connection list that was started at this time
 	 * or later. */
@@ -57,6 +57,7 @@ static void free_request(uv_handle_t *handle)
 	LIST_REMOVE(r, link);
 	release_list(r->list);
 	free(r->head.base);
+	free(r->body);
 	free(r);
 }
 
@@ -226,9 +227,10 @@ static void serve_requests(struct hf_list_server *s)
 static void on_alloc_buffer(uv_handle_t *handle, size_t suggested, uv_buf_t *buffer)
 {
 	struct list_request *r = (struct list_request *)handle;
+	uint8_t *next = r->body ? r->body + r->used - sizeof(r->header) : r->header + r->used;
 
 	(void)suggested;
-	*buffer = uv_buf_init((char *)r->bytes + r->used, r->size - r->used);
+	*buffer = uv_buf_init((char *)next, r->size - r->used);
 }
 
 static void send_report(struct list_request *r)
@@ -239,8 +241,7 @@ static void send_report(struct list_request *r)
 	uv_buf_t report = r->head;
 
 	for (size_t i = 0; i < r->parsed.service_count; i++)
-		is_ready &= hf_report_key_read(
-			r->bytes + HF_CONN_LIST_REQUEST_SIZE + i * HF_REPORT_KEY_SIZE, &keys[i]);
+		is_ready &= hf_report_key_read(r->body + i * HF_REPORT_KEY_SIZE, &keys[i]);
 	if (is_ready && r->parsed.wants_load)
 		report.len = hf_load_meter_write(r->server->meter, keys, r->parsed.service_count,
 						 (uint8_t *)report.base);
@@ -251,6 +252,36 @@ static void send_report(struct list_request *r)
 		close_request(r);
 }
 
+static void accept_roles(struct list_request *r)
+{
+	static char confirmation;
+	struct hf_service_roles *roles = hf_service_roles_read(r->body, r->parsed.service_count);
+
+	if (roles) {
+		hf_hairpin_set_roles(r->server->host->hairpin, roles);
+		hf_host_update_hairpin(r->server->host);
+		uv_try_write((uv_stream_t *)r, &(uv_buf_t){ &confirmation, 1 }, 1);
+	}
+	close_request(r);
+}
+
+/* Parses the header, and makes room for what follows it. Returns false if that fails. */
+static bool read_header(struct list_request *r)
+{
+	size_t length;
+
+	if (!hf_conn_list_read_request(r->header, &r->parsed) ||
+	    !hf_host_is_ticket_valid(r->server->host, &r->parsed) ||
+	    r->parsed.service_count >
+		    (r->parsed.has_roles ? HF_ROLES_MAX : HF_REPORT_REQUESTED_MAX))
+		return false;
+	length = r->parsed.has_roles ? HF_ROLES_SIZE(r->parsed.service_count)
+				     : (size_t)r->parsed.service_count * HF_REPORT_KEY_SIZE;
+	r->size += length;
+	r->body = length ? malloc(length) : NULL;
+	return !length || r->body;
+}
+
 static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *buffer)
 {
 	struct list_request *r = (struct list_request *)stream;
@@ -258,18 +289,17 @@ static void on_request_read(uv_stream_t *stream, ssize_t got, const uv_buf_t *bu
 	(void)buffer;
 	if (got >= 0 && (r->used += got) < r->size)
 		return;
-	if (got < 0 || !hf_conn_list_read_request(r->bytes, &r->parsed) ||
-	    !hf_host_is_ticket_valid(r->server->host, &r->parsed) ||
-	    r->parsed.service_count > HF_REPORT_REQUESTED_MAX) {
+	if (got < 0 || (!r->body && !read_header(r))) {
 		close_request(r);
 		return;
 	}
-	r->size = HF_CONN_LIST_REQUEST_SIZE + (size_t)r->parsed.service_count * HF_REPORT_KEY_SIZE;
 	if (r->used < r->size)
 		return;
 	uv_read_stop(stream);
 	r->min_started_at = HF_MS(hf_now().ms - r->parsed.max_age.ms);
-	if (r->parsed.wants_report)
+	if (r->parsed.has_roles)
+		accept_roles(r);
+	else if (r->parsed.wants_report)
 		send_report(r);
 	else
 		serve_requests(r->server);

@@ -5,7 +5,8 @@
  *
  * Serves this host's connection list to nodes (lib/backend/connection_list.h). Nodes that ask at
  * about the same time share one list. However often they ask, listing takes at most half of a
- * processor. Nodes also fetch the reports on the services from this server.
+ * processor. Nodes also fetch the reports on the services from this server, and give it the
+ * host's roles.
  */
 #ifndef HF_LBHOST_LIST_SERVER_H
 #define HF_LBHOST_LIST_SERVER_H

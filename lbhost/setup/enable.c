@@ -257,16 +257,6 @@ static int start_service(const char *options, const char *old_options, const cha
 	return err;
 }
 
-static void warn_of_prefixes(const struct hf_host_settings *s)
-{
-	char text[HF_ADDRESS_TEXT];
-
-	for (uint32_t i = 0; i < s->allowed_count[HF_HOST_VIP]; i++)
-		if (!hf_prefix_is_host(&s->allowed[HF_HOST_VIP][i]))
-			hf_warning("%s " HF_VIPS_LOCAL_WARNING ". " HF_VIPS_REMEDY,
-				   hf_prefix_format(&s->allowed[HF_HOST_VIP][i], text));
-}
-
 /* Warns of NICs that attaching XDP will reset. The service's own warning would come too late for an
  * operator who is logged in through such a NIC. */
 static void warn_of_resets(const struct hf_host_settings *s)
@@ -336,7 +326,6 @@ static int change_service(const struct hf_host_command *c, char options[HF_LBHOS
 	hf_lbhost_options_print_removed(stdout, old_options, options);
 	show_hook(&s);
 	hf_setup_show(stdout, s.instance);
-	warn_of_prefixes(&s);
 	printf("This host is now a backend, also after a reboot. Options: " HF_LBHOST_OPTIONS_FILE
 	       "\nTo see what is missing: `lbhost --doctor`. To undo this: `lbhost disable`\n");
 	return 0;

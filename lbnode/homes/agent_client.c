@@ -58,12 +58,14 @@ static void on_agent_readable(uv_poll_t *poll, int status, int events)
 static void on_agent_connected(uv_poll_t *poll, int status, int events)
 {
 	struct hf_agent_client *c = poll->data;
+	const ssize_t length =
+		send(c->fd, c->request + c->sent, c->request_size - c->sent, MSG_NOSIGNAL);
 
 	(void)status;
 	(void)events;
-	if (send(c->fd, c->request, c->request_size, MSG_NOSIGNAL) < 0)
+	if (length < 0)
 		hf_agent_client_close(c, -errno);
-	else
+	else if ((c->sent += length) == c->request_size)
 		uv_poll_start(poll, UV_READABLE, on_agent_readable);
 }
 
@@ -101,6 +103,7 @@ void hf_agent_client_start(struct hf_agent_client *c, uv_loop_t *loop,
 			   uint16_t port)
 {
 	c->started = hf_now();
+	c->sent = 0;
 	c->fd = connect_from(from, to, port);
 	if (c->fd < 0) {
 		c->on_done(c->context, c->fd);

@@ -1,13 +1,12 @@
 /* SPDX-License-Identifier: BSD-2-Clause */
 /* A TCP client that sends one request to lbhost, the agent on a backend, and reads the reply: its
- * list of connections, or its health report. */
+ * list of connections, its health report, or a confirmation. */
 #ifndef HF_LBNODE_HOMES_AGENT_CLIENT_H
 #define HF_LBNODE_HOMES_AGENT_CLIENT_H
 
 #include <uv.h>
 
 #include "lib/backend/connection_list.h"
-#include "lib/backend/service_report.h"
 #include "lib/net/address.h"
 
 struct hf_agent_client {
@@ -15,7 +14,7 @@ struct hf_agent_client {
 	 * each piece of the reply. It returns -EAGAIN for more, 0 if the reply is complete, or
 	 * another negative errno. on_done() gets 0 or a negative errno; the client can then be used
 	 * again. */
-	uint8_t request[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
+	const uint8_t *request;
 	size_t request_size;
 	int (*on_data)(void *context, const uint8_t *bytes, size_t length);
 	void (*on_done)(void *context, int err);
@@ -23,6 +22,7 @@ struct hf_agent_client {
 
 	uv_poll_t poll;
 	int fd, err;
+	size_t sent;
 	struct hf_ms started;
 };
 

@@ -46,6 +46,7 @@ struct list_fetch {
 	struct hf_agent_client client;
 	struct hf_home_updater *updater;
 	uint16_t backend; /* HF_NO_BACKEND: this fetch is unused */
+	uint8_t request[HF_CONN_LIST_REQUEST_SIZE];
 	struct hf_conn_list_reader reader;
 	struct hf_list_import import;
 };
@@ -300,7 +301,8 @@ static void start_fetch(struct hf_home_updater *u, struct list_fetch *fetch, uin
 {
 	fetch->backend = id;
 	fetch->reader = (struct hf_conn_list_reader){ .count = 0 };
-	hf_conn_list_write_request(fetch->client.request, &fetch->import.request);
+	hf_conn_list_write_request(fetch->request, &fetch->import.request);
+	fetch->client.request = fetch->request;
 	fetch->client.request_size = HF_CONN_LIST_REQUEST_SIZE;
 	hf_home_updater_connect(u, &fetch->client, id, u->agents->by_backend[id].list_port);
 }

@@ -48,6 +48,7 @@ struct report_fetch {
 	enum hf_reports_kind kind;
 	struct reporting_host *host; /* NULL: this fetch is not in use */
 	union any_report report;
+	uint8_t request[HF_CONN_LIST_REQUEST_SIZE + HF_REPORT_REQUESTED_MAX * HF_REPORT_KEY_SIZE];
 	/* Number of bytes received so far. */
 	size_t used;
 	uint8_t bytes[HF_REPORT_SIZE_MAX];
@@ -101,7 +102,8 @@ struct hf_reports *hf_reports_new(const struct hf_home_updater *home_updater,
 	TAILQ_INIT(&r->queue);
 	for (struct report_fetch *f = r->fetch; f < r->fetch + FETCHES_MAX; f++) {
 		f->kind = kind;
-		f->client = (struct hf_agent_client){ .on_data = on_report_data,
+		f->client = (struct hf_agent_client){ .request = f->request,
+						      .on_data = on_report_data,
 						      .on_done = on_report_ended,
 						      .context = f };
 	}
@@ -161,12 +163,12 @@ static void start_fetch(struct hf_reports *r, struct report_fetch *f, struct rep
 						      .wants_load = f->kind == HF_REPORTS_LOAD,
 						      .service_count = h->key_count,
 						      .ticket = backend_host->ticket };
-	uint8_t *key = f->client.request + HF_CONN_LIST_REQUEST_SIZE;
+	uint8_t *key = f->request + HF_CONN_LIST_REQUEST_SIZE;
 
-	hf_conn_list_write_request(f->client.request, &request);
+	hf_conn_list_write_request(f->request, &request);
 	for (uint32_t i = 0; i < h->key_count; i++, key += HF_REPORT_KEY_SIZE)
 		hf_report_key_write(key, &h->keys[i]);
-	f->client.request_size = key - f->client.request;
+	f->client.request_size = key - f->request;
 	f->host = h;
 	f->used = 0;
 	h->is_fetching = true;

@@ -11,6 +11,7 @@
 #define FLAG_CLIENTS	   4 /* without it, an lbhost of 0.5.0 sends a report of format 1 */
 #define FLAG_COST	   8
 #define FLAG_LOAD	   16
+#define FLAG_ROLES	   32
 #define ENTRY_HEADER_SIZE  5 /* an entry's first byte, and its ports */
 #define FAMILY_MASK	   0x0f
 
@@ -36,7 +37,9 @@ void hf_conn_list_write_request(uint8_t out[HF_CONN_LIST_REQUEST_SIZE],
 		(r->only_services ? FLAG_ONLY_SERVICES : 0) | (r->wants_cost ? FLAG_COST : 0);
 	const uint32_t report_flags = FLAG_REPORT | FLAG_CLIENTS | (r->wants_load ? FLAG_LOAD : 0);
 
-	if (r->wants_report)
+	if (r->has_roles)
+		put_be32(out, VERSION << 24 | FLAG_ROLES << 16 | r->service_count);
+	else if (r->wants_report)
 		put_be32(out, VERSION << 24 | report_flags << 16 | r->service_count);
 	else
 		put_be32(out, VERSION << 24 | list_flags << 16 | age);
@@ -54,7 +57,8 @@ bool hf_conn_list_read_request(const uint8_t in[HF_CONN_LIST_REQUEST_SIZE],
 	r->max_age = HF_MS(get_be32(in) & UINT16_MAX);
 	r->wants_report = in[1] & FLAG_REPORT;
 	r->wants_load = in[1] & FLAG_LOAD;
-	r->service_count = r->wants_report ? r->max_age.ms : 0;
+	r->has_roles = in[1] & FLAG_ROLES;
+	r->service_count = r->wants_report || r->has_roles ? r->max_age.ms : 0;
 	memcpy(&r->ticket, in + 4, sizeof(r->ticket));
 	return true;
 }

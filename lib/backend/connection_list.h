@@ -37,8 +37,10 @@ struct hf_conn_list_request {
 	bool wants_report;
 	/* With wants_report: asks for the backend's load instead (load_report.h). */
 	bool wants_load;
-	/* With wants_report: the number of service keys that follow the request. It is sent in the
-	 * place of max_age. */
+	/* Asks for nothing, and gives the backend its roles (service_roles.h). */
+	bool has_roles;
+	/* With wants_report or has_roles: the number of services that follow the request. It is
+	 * sent in the place of max_age. */
 	uint16_t service_count;
 	struct hf_ms max_age;
 	/* Grants access to the list: a random number that lbhost chooses at its start, and gives to

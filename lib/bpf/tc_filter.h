@@ -21,6 +21,8 @@ enum hf_tc_handle {
 	/* lbnode's data plane, which runs before our other filters (tc_node.h). */
 	HF_TC_HANDLE_NODE = 0x4849,
 	HF_TC_HANDLE_SPLITTER = 0x484a,
+	HF_TC_HANDLE_NODE_HAIRPIN = 0x484b,
+	HF_TC_HANDLE_HOST_HAIRPIN = 0x484c,
 };
 
 struct hf_tc_filter {

@@ -94,6 +94,8 @@ int hf_netlink_default_interfaces(struct hf_netlink *netlink, const uint32_t *ex
 /* Creates the veth pair that the node needs if it is also a backend, or runs in tc
  * (lib/packet/own_backend.h), and brings it up. Does nothing if it is up already. */
 int hf_node_link_ensure(void);
+/* Turns GRO on at HF_HOST_LINK, which otherwise drops the replies that XDP sends to it. */
+void hf_node_link_accept_xdp_tx(void);
 void hf_node_link_remove(void);
 
 /* Whether the device can transmit frames that XDP redirects to it. XDP_TX on a veth also needs this

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Creates and removes the veth pair HF_NODE_LINK and HF_HOST_LINK (lib/packet/own_backend.h). The
- * data plane needs the pair in two cases: to deliver packets to a backend on this machine, and, in
- * tc mode, to have the kernel segment packets that GRO has merged. */
+ * data plane needs the pair to deliver packets to a backend on this machine, to get those of this
+ * machine's own clients, and, in tc mode, to have the kernel segment packets that GRO has merged.
+ */
 #include "lbnode/network/kernel/netlink.h"
 
 #include <linux/ethtool.h>
@@ -61,6 +62,11 @@ int hf_node_link_ensure(void)
 	if (!err)
 		err = hf_interface_set_up(HF_NODE_LINK);
 	return err ? err : hf_interface_set_up(HF_HOST_LINK);
+}
+
+void hf_node_link_accept_xdp_tx(void)
+{
+	hf_ethtool_ioctl(HF_HOST_LINK, &(struct ethtool_value){ ETHTOOL_SGRO, true });
 }
 
 void hf_node_link_remove(void)

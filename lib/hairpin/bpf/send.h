@@ -1,0 +1,277 @@
+/* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
+/*
+ * Decides whether a flow from this host to a VIP stays here, or leaves for a node. It sees the
+ * packets that the loopback device sends, and those that containers send to the host.
+ *
+ * The file that includes this one defines hf_find_own_server().
+ */
+#ifndef HF_HAIRPIN_BPF_SEND_H
+#define HF_HAIRPIN_BPF_SEND_H
+
+#include "lib/hairpin/bpf/errors.h"
+#include "lib/packet/source.h"
+
+#define HF_UDP_IDLE_S 30 /* after this time, a tuple's next datagram begins a new flow */
+#define HF_PORT_TRIES 16
+#define HF_PORT_STEP  7919
+/* Translated flows get ports below those that Linux gives to the host's own sockets. */
+#define HF_FIRST_PORT 1024
+#define HF_PORT_COUNT (32768 - HF_FIRST_PORT)
+
+struct hf_own_server {
+	__be16 port;	/* on which this host's server gets the flow */
+	bool is_absent; /* certainly nothing listens there */
+};
+
+HF_INLINE struct hf_own_server hf_find_own_server(struct __sk_buff *skb, const struct hf_tuple *t);
+
+HF_INLINE bool hf_is_from_container(const struct __sk_buff *skb)
+{
+	return skb->ifindex != HF_LOOPBACK_IFINDEX;
+}
+
+/* Whether a container's packet would miss the nodes, now or after a failover. Other packets are for
+ * the host to route, and so are all if it routes none. */
+HF_SUBPROGRAM bool hf_needs_hairpin(struct __sk_buff *skb, const struct hf_tuple *t,
+				    __u32 may_be_local)
+{
+	struct bpf_fib_lookup route = { .ifindex = skb->ifindex };
+	long result;
+
+	route.family = t->family == 4 ? HF_FAMILY_INET : HF_FAMILY_INET6;
+	__builtin_memcpy(route.ipv6_src, t->source, sizeof(route.ipv6_src));
+	__builtin_memcpy(route.ipv6_dst, t->destination, sizeof(route.ipv6_dst));
+	result = bpf_fib_lookup(skb, &route, sizeof(route), 0);
+	return result == BPF_FIB_LKUP_RET_NOT_FWDED ||
+	       (may_be_local && result != BPF_FIB_LKUP_RET_FWD_DISABLED);
+}
+
+/* Whether the packet is from the middle of a TCP connection that has not left this host. */
+HF_INLINE bool hf_has_stayed(struct __sk_buff *skb, const struct hf_headers *h)
+{
+	return hf_is_from_container(skb) || hf_find_vip(h->tuple.source, h->tuple.family) ||
+	       hf_match_socket(skb, &h->tuple) == HF_CONNECTED_SOCKET;
+}
+
+HF_INLINE bool hf_opens_connection(const struct hf_headers *h)
+{
+	return (h->tcp_flags & (HF_TCP_SYN | HF_TCP_ACK)) == HF_TCP_SYN;
+}
+
+/* The rule. `ongoing` is the entry of a UDP flow that is still active, or NULL. */
+HF_INLINE bool hf_should_leave(enum hf_service_role role, bool lacks_server,
+			       const struct hf_hairpin_flow *ongoing)
+{
+	if (lacks_server)
+		return true;
+	if (!hf_reaches_node())
+		return false;
+	if (ongoing)
+		return ongoing->action == HF_ACTION_LEAVE || role == HF_ROLE_NONE;
+	return role != HF_ROLE_SERVING;
+}
+
+/* Whether a flow of the client `t` may use the tuple `reply` for its replies. */
+static __attribute__((noinline)) bool
+hf_is_reply_free(struct __sk_buff *skb, const struct hf_tuple *reply, const struct hf_tuple *t)
+{
+	const struct hf_hairpin_flow *other = bpf_map_lookup_elem(&hairpin_conns, reply);
+	const bool is_open = other;
+
+	if (!other)
+		other = bpf_map_lookup_elem(&hairpin_recent, reply);
+	if (other && other->to.destination_port == t->source_port &&
+	    hf_is_equal_address(other->to.destination, t->source))
+		return true;
+	if (other && (is_open || hf_seconds() - other->used_at_s <= HF_UDP_IDLE_S))
+		return false;
+	/* The client's own socket is no obstacle. */
+	return (reply->destination_port == t->source_port &&
+		hf_is_equal_address(reply->destination, t->source)) ||
+	       hf_match_socket(skb, reply) != HF_CONNECTED_SOCKET;
+}
+
+HF_INLINE __be16 hf_next_port(__be16 port)
+{
+	return bpf_htons(HF_FIRST_PORT + (bpf_ntohs(port) + HF_PORT_STEP) % HF_PORT_COUNT);
+}
+
+/* Chooses the port to which the replies of `flow` go. A socket of the host keeps its own if it can.
+ * Returns false if none is free. */
+HF_INLINE bool hf_choose_port(struct __sk_buff *skb, const struct hf_tuple *t,
+			      const struct hf_hairpin_flow *flow, struct hf_tuple *reply)
+{
+	const struct hf_hairpin_flow *former = hf_find_flow(t);
+
+	if (former && former->action == flow->action)
+		reply->destination_port = former->to.source_port;
+	else if (hf_is_from_container(skb))
+		reply->destination_port = hf_next_port(t->source_port);
+	HF_UNROLL
+	for (int i = 0; i < HF_PORT_TRIES; i++) {
+		if (hf_is_reply_free(skb, reply, t))
+			return true;
+		reply->destination_port = hf_next_port(reply->destination_port);
+	}
+	return false;
+}
+
+/* Sets the source port of flow->to, and stores the entries for both directions. Returns false on
+ * failure. */
+HF_SUBPROGRAM bool hf_store_flow(struct __sk_buff *skb, const struct hf_tuple *t,
+				 struct hf_hairpin_flow *flow, __u32 server_port)
+{
+	struct hf_hairpin_flow back = { .ifindex = skb->ifindex, .action = HF_ACTION_DELIVER };
+	struct hf_tuple reply;
+	bool is_translated;
+	void *map;
+
+	hf_tuple_reverse(&reply, &flow->to);
+	if (!hf_choose_port(skb, t, flow, &reply))
+		return false;
+	flow->to.source_port = reply.destination_port;
+	hf_tuple_reverse(&back.to, t);
+	back.used_at_s = flow->used_at_s;
+	bpf_skb_load_bytes(skb, ETH_ALEN, back.macs, ETH_ALEN);
+	bpf_skb_load_bytes(skb, 0, back.macs + ETH_ALEN, ETH_ALEN);
+	is_translated =
+		flow->to.ports != t->ports || !hf_is_equal_address(flow->to.source, t->source);
+	map = t->protocol == IPPROTO_TCP && is_translated ? (void *)&hairpin_conns
+							  : &hairpin_recent;
+	bpf_map_update_elem(map, &reply, &back, BPF_ANY);
+	bpf_map_update_elem(map, t, flow, BPF_ANY);
+	/* A node may send the flow back here, where the server replies from its own port. */
+	if (reply.source_port != server_port) {
+		reply.source_port = server_port;
+		bpf_map_update_elem(&hairpin_recent, &reply, &back, BPF_ANY);
+	}
+	return true;
+}
+
+/* Gives a flow the host's own address, unless its source is as good. Returns false on failure. */
+HF_INLINE bool hf_choose_source(struct __sk_buff *skb, struct hf_hairpin_flow *flow)
+{
+	struct hf_tuple *t = &flow->to;
+	const struct hf_hairpin_vip *vip;
+
+	if (!hf_is_from_container(skb) &&
+	    (flow->action == HF_ACTION_MAP ||
+	     (hf_is_host_address(t->source, t->family) && !hf_find_vip(t->source, t->family))))
+		return true;
+	vip = hf_find_vip(t->destination, t->family);
+	if (vip)
+		__builtin_memcpy(t->source, vip->source, sizeof(t->source));
+	return vip;
+}
+
+/* Sets flow->action and flow->to.destination_port. Returns the port of the host's own server, or 0
+ * if the packet is none of the hairpin's business. */
+HF_SUBPROGRAM int hf_choose_action(struct __sk_buff *skb, const struct hf_headers *h,
+				   struct hf_hairpin_flow *flow)
+{
+	struct hf_hairpin_service service = { .role = HF_ROLE_SERVING };
+	const struct hf_hairpin_flow *ongoing;
+	struct hf_own_server server;
+	bool is_service, leaves;
+
+	is_service = hf_find_role(&h->tuple, &service);
+	server = hf_find_own_server(skb, &h->tuple);
+	ongoing = h->tuple.protocol == IPPROTO_UDP ? hf_find_flow(&h->tuple) : NULL;
+	if (ongoing && flow->used_at_s - ongoing->used_at_s > HF_UDP_IDLE_S)
+		ongoing = NULL;
+	if ((!is_service && !ongoing && server.port == h->tuple.destination_port) ||
+	    (hf_is_from_container(skb) && !hf_needs_hairpin(skb, &h->tuple, service.may_be_local)))
+		return 0;
+	if (h->tuple.protocol == IPPROTO_UDP || hf_opens_connection(h))
+		leaves = hf_should_leave(service.role, is_service && server.is_absent, ongoing);
+	else if (hf_has_stayed(skb, h))
+		return 0;
+	else
+		leaves = true;
+	if (leaves) {
+		flow->action = HF_ACTION_LEAVE;
+	} else if (server.port != h->tuple.destination_port) {
+		flow->action = HF_ACTION_MAP;
+		flow->to.destination_port = server.port;
+	}
+	return server.port;
+}
+
+/* Decides a packet's flow, fills *flow, and stores it. Returns false if the packet must be
+ * dropped. */
+HF_INLINE bool hf_decide_flow(struct __sk_buff *skb, const struct hf_headers *h,
+			      struct hf_hairpin_flow *flow)
+{
+	const struct hf_hairpin_flow *opposite;
+	__be16 server_port;
+
+	/* A server's answer to a client here has a VIP as its destination, too. */
+	hf_tuple_reverse(&flow->to, &h->tuple);
+	opposite = bpf_map_lookup_elem(&hairpin_recent, &flow->to);
+	if (opposite && opposite->action == HF_ACTION_STAY)
+		return true;
+	flow->to = h->tuple;
+	server_port = hf_choose_action(skb, h, flow);
+	if (!server_port)
+		return true;
+	if (flow->action != HF_ACTION_STAY)
+		return hf_choose_source(skb, flow) &&
+		       hf_store_flow(skb, &h->tuple, flow, server_port);
+	/* An earlier flow's entries must not catch this one. */
+	hf_tuple_reverse(&flow->to, &h->tuple);
+	bpf_map_delete_elem(&hairpin_recent, &flow->to);
+	bpf_map_delete_elem(&hairpin_conns, &h->tuple);
+	bpf_map_update_elem(&hairpin_recent, &h->tuple, flow, BPF_ANY);
+	return true;
+}
+
+/* Whether an entry still holds. A UDP flow is decided again each second, so that it leaves a server
+ * that has failed. */
+HF_INLINE bool hf_is_decided(const struct hf_hairpin_flow *flow, const struct hf_headers *h)
+{
+	if (flow->action == HF_ACTION_DELIVER || h->fragment == HF_LATER_FRAGMENT)
+		return true;
+	return h->tuple.protocol == IPPROTO_UDP ? flow->used_at_s == hf_seconds()
+						: !hf_opens_connection(h);
+}
+
+HF_INLINE int hf_send_by_flow(struct __sk_buff *skb, const struct hf_headers *h,
+			      const struct hf_hairpin_flow *flow)
+{
+	const struct hf_hairpin_vip *vip =
+		flow->action == HF_ACTION_LEAVE ? hf_find_vip(h->tuple.destination, h->tuple.family)
+						: NULL;
+
+	if (vip && hf_segment_size(skb, h) > vip->mtu)
+		return hf_reply_too_big(skb, h, vip->mtu);
+	return hf_apply_flow(skb, h, flow);
+}
+
+__attribute__((noinline)) int hf_send_candidate(struct __sk_buff *skb)
+{
+	struct hf_hairpin_flow decided = { .action = HF_ACTION_STAY };
+	const struct hf_hairpin_flow *flow;
+	struct hf_headers h = {};
+
+	if (skb->tc_index == HF_TC_TRANSLATED || !hf_load_headers(skb, ETH_HLEN, &h))
+		return TC_ACT_UNSPEC;
+	if (hf_is_icmp_protocol(h.tuple.protocol))
+		return hf_is_from_container(skb) ? TC_ACT_UNSPEC : hf_deliver_error(skb, &h);
+	flow = hf_find_flow_of(&h);
+	if (flow && hf_is_decided(flow, &h))
+		return hf_send_by_flow(skb, &h, flow);
+	if (!hf_has_ports(&h))
+		return TC_ACT_UNSPEC;
+	decided.used_at_s = hf_seconds();
+	return hf_decide_flow(skb, &h, &decided) ? hf_send_by_flow(skb, &h, &decided) : TC_ACT_SHOT;
+}
+
+/* Returns tc's verdict for any packet of this host or a container. Packets from a VIP are looked
+ * at, too: the host's own server may reply to a flow that is translated. */
+HF_INLINE int hf_hairpin_send(struct __sk_buff *skb, struct hf_filter_match match)
+{
+	return (match.source | match.destination) & HF_FILTER_VIP ? hf_send_candidate(skb)
+								  : TC_ACT_UNSPEC;
+}
+
+#endif
