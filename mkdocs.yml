@@ -40,6 +40,7 @@ nav:
           - setup/backends.md
           - setup/direct-routing.md
           - setup/nodes-as-backends.md
+          - setup/own-clients.md
           - setup/health-checks.md
           - setup/passive-health.md
           - setup/pools.md
