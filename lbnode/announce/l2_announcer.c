@@ -26,6 +26,7 @@
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
 #include "lib/base/step.h"
+#include "lib/kernel/own_addresses.h"
 #include "lib/kernel/repairs.h"
 #include "lib/kernel/subnet.h"
 #include "lib/nic/other_nics.h"
@@ -63,12 +64,16 @@ static const uint8_t *get_reply_mac(void *context, uint32_t ifindex,
 static int hold_address(void *context, const struct hf_l2_addr *addr, struct hf_ms lifetime)
 {
 	const struct hf_l2_announcer *l2 = context;
+	int err;
 
 	if (is_answered_by_lbnode(l2, addr))
 		return hf_l2_socket_set_subscription(&l2->socket, addr->ifindex, &addr->address,
 						     lifetime.ms);
-	return hf_netlink_set_address_lifetime(l2->deps.netlink, addr->ifindex, &addr->address,
-					       (uint32_t)((lifetime.ms + 999) / 1000));
+	err = hf_netlink_set_address_lifetime(l2->deps.netlink, addr->ifindex, &addr->address,
+					      (uint32_t)((lifetime.ms + 999) / 1000));
+	if (!err && lifetime.ms && addr->is_vip && !addr->is_held)
+		hf_local_address_reroute(&addr->address);
+	return err;
 }
 
 /* Stops answering for the address. Errors are ignored, because the kernel may have removed the

@@ -13,9 +13,8 @@
 
 #define RTPROT_LBNODE 104 /* the rtm_protocol that marks lbnode's routes: "h" in ASCII */
 
-/* NLM_F_EXCL is not set, so the route is added even if an interface's address already makes the
- * prefix local. The kernel's own route would disappear with that address. */
-int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wanted)
+static int change_local_route(const struct hf_prefix *prefix, uint8_t table, uint8_t protocol,
+			      bool wanted)
 {
 	const uint32_t family = prefix->address.family;
 	char buffer[256] __attribute__((aligned(8)));
@@ -27,7 +26,7 @@ int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wa
 	message->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK | (wanted ? NLM_F_CREATE : 0);
 	rt->rtm_family = family == 4 ? AF_INET : AF_INET6;
 	rt->rtm_dst_len = (uint8_t)prefix->length;
-	rt->rtm_table = RT_TABLE_LOCAL;
+	rt->rtm_table = table;
 	rt->rtm_type = RTN_LOCAL;
 	rt->rtm_scope = RT_SCOPE_HOST;
 	rt->rtm_protocol = protocol;
@@ -37,6 +36,22 @@ int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wa
 	if (err == (wanted ? -EEXIST : -ESRCH))
 		return wanted;
 	return err ? err : !wanted;
+}
+
+/* NLM_F_EXCL is not set, so the route is added even if an interface's address already makes the
+ * prefix local. The kernel's own route would disappear with that address. */
+int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wanted)
+{
+	return change_local_route(prefix, RT_TABLE_LOCAL, protocol, wanted);
+}
+
+void hf_local_address_reroute(const struct hf_address *address)
+{
+	const struct hf_prefix prefix = hf_prefix_of_host(address);
+
+	if (address->family == 6 &&
+	    change_local_route(&prefix, RT_TABLE_MAIN, RTPROT_LBNODE, true) >= 0)
+		change_local_route(&prefix, RT_TABLE_MAIN, RTPROT_LBNODE, false);
 }
 
 /* Whether the VIP is announced by ARP on one of this machine's subnets. It then must not be local,

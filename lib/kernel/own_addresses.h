@@ -26,5 +26,8 @@ bool hf_own_addresses_set(const struct hf_config *old, const struct hf_config *n
 /* Adds or removes `local PREFIX dev lo`; `protocol` marks whose route it is. Returns whether there
  * was one before, or a negative errno. */
 int hf_local_route_set(const struct hf_prefix *prefix, uint8_t protocol, bool wanted);
+/* Call it when an address has become local. IPv6 sockets that are connected to it keep their former
+ * route until the main table changes there, so this adds and removes a route. */
+void hf_local_address_reroute(const struct hf_address *address);
 
 #endif
