@@ -32,6 +32,7 @@ add_executable(lbhost
     load/cpu.c
     load/meter.c
     main.c
+    own_clients.c
     report/baseline.c
     report/queues.c
     report/reporter.c

@@ -4,6 +4,8 @@ serve NAME ADDRESS PORT...
     Answers each TCP line and datagram with its name, padded to the request's length.
 ask tcp|udp|sendto ADDRESS PORT SIZE FIRST-PORT
     Opens 40 flows, and prints who has answered. Those by UDP have ports from FIRST-PORT on, so that all are new.
+wait ADDRESS PORT
+    Prints who answers a connection, and then how it ends.
 hold ADDRESS PORT...
     Keeps flows of both protocols open. After each line of input, it prints whether all still have their server.
 """
@@ -88,6 +90,15 @@ def ask(kind, address, port, size, first_port):
         print(type(error).__name__)
 
 
+def wait(address, port):
+    with socket.create_connection((address, int(port))) as s:
+        print(exchange(s), flush=True)
+        try:
+            print(s.recv(1))
+        except OSError as error:
+            print(type(error).__name__)
+
+
 def open_flows(kind, targets):
     servers = {}
     for address, port in zip(targets[::2], targets[1::2]):
@@ -121,4 +132,4 @@ def hold(*targets):
 
 
 if __name__ == "__main__":
-    {"serve": serve, "ask": ask, "hold": hold}[sys.argv[1]](*sys.argv[2:])
+    {"serve": serve, "ask": ask, "wait": wait, "hold": hold}[sys.argv[1]](*sys.argv[2:])

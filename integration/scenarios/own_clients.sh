@@ -15,7 +15,7 @@ sed -i "/^case/a 'restart lbhost') stop lbhost; . /etc/default/lbhost; start lbh
 'stop lbhost' | 'disable lbhost') stop lbhost ;;" $RUN/bin/systemctl
 
 explain_failure() {
-    tail -n 15 $RUN/log/* || true
+    tail -n 25 $RUN/log/* || true
     on lb1 lbctl status || true
     cat $RUN/failure
 }
@@ -68,6 +68,13 @@ reaches() { # PORT ANSWERS HOST...
         done
     done
 }
+reaches_published_port() { # ANSWERS
+    local kind vip
+    for kind in tcp udp; do
+        for vip in $VIP4 $VIP6; do reaches_by $kind "$vip" 84 "$1" s2 || return; done
+    done
+}
+has_closed() { ! in_ns "$1" ss -Htn state last-ack sport 84 dst 192.0.2.22 | grep .; } # HOST
 transfers() { # HOST...
     local host vip
     for host in "$@"; do
@@ -106,20 +113,36 @@ move_vips() { # FROM TO
     on "$1" lbctl drain node "$1" --allow-outage --timeout 0 >/dev/null
     wait_for 30 "$2 to hold the VIPs" holds_all "$2"
 }
+fails_own_check() { # NODE
+    on "$1" lbctl backends --here --json | gojq -e '.nodes[].backends[] | select(.is_own) | .failed_checks > 0'
+}
+fails_own_probe() { # NODE
+    { on "$1" lbctl probe $VIP4:80 || true; } | grep "$1 -> backend $1 .*refuses"
+}
 restart_node() { on "$1" systemctl disable syncd; on "$1" systemctl enable syncd; } # NODE
 
 make_host lb1 11
 for n in 1 2 3; do make_host s$n 2$n; done
 for host in lb1 s1 s2; do add_container $host; done
 for host in lb1 s2; do describe_host $host >$RUN/$host.before; done
-for host in lb1 s1 s2 s3; do serve $host 80 81; done
+for host in lb1 s1 s2 s3; do serve $host 80 81 84; done
+serve s2-c 8084
+in_ns s2 nft -f - <<END
+table inet published {
+    chain own {
+        type nat hook output priority -100
+        ip daddr $VIP4 meta l4proto { tcp, udp } th dport 84 dnat to 10.88.0.2:8084
+        ip6 daddr $VIP6 meta l4proto { tcp, udp } th dport 84 dnat to [fd88::2]:8084
+    }
+}
+END
 for host in s2 s3; do
     serve $host 5432 8082
     on $host lbhost enable --nodes 192.0.2.0/24 --nodes 2001:db8::/64 --vip $VIP4 --vip $VIP6 --vip $DATABASE \
-        --port $VIP4:82=8082 --port "[$VIP6]:82=8082" >$RUN/log/$host-enable.log
+        --port=$VIP4:{82,83}=8082 --port="[$VIP6]:"{82,83}=8082 >$RUN/log/$host-enable.log
 done
 expect_within 10 "before any node runs, a backend reaches its own server" reaches 80 s2 s2 s2-c
-expect "it does that by a mapped port, too" reaches 82 s2 s2 s2-c
+for port in 82 83; do expect "it does that by the mapped port $port, too" reaches $port s2 s2 s2-c; done
 
 serve s3 8008
 services() { # PORT POOL [KEYS]
@@ -130,7 +153,7 @@ cluster: {key_file: /etc/holdfast/cluster.key, seeds: [192.0.2.11]}
 node: {set_up: true, xdp_mode: $HOOK}
 announce: {arp: true}
 services:
-$(services 80 web; services 81 web 'allow: [192.0.2.50, "2001:db8::50"]'; services 82 mapped)
+$(services 80 web; services 81 web 'allow: [192.0.2.50, "2001:db8::50"]'; services 82 mapped; services 84 web)
     - {address: $DATABASE, port: 5432, protocol: tcp, pool: primary}
 pools:
     - name: web
@@ -153,6 +176,7 @@ expect_within 10 "the cluster is fine" shows lb1 status '.state == "fine" and (.
 expect_within 10 "a backend that serves keeps its own connections" reaches 80 s2 s2 s2-c
 expect "no list of clients applies to them" reaches 81 s2 s2 s2-c
 expect "so does one that is in a pool by its other address" reaches 82 s2 s2 s2-c
+expect "so does one whose NAT leads to a container" reaches_published_port s2-c
 expect_within 10 "so does a node that serves" reaches 81 s1 s1 s1-c
 expect_within 10 "a replica reaches the primary" reaches_by tcp $DATABASE 5432 s3 s2
 expect "also by a socket of IPv6" reaches_by tcp ::ffff:$DATABASE 5432 s3 s2
@@ -174,12 +198,17 @@ hold lb1-later
 on s1 lbctl undrain node lb1 >/dev/null
 on lb1 lbctl drain backend web/s2 >/dev/null
 expect_within 10 "a drained backend reaches the others" reaches 80 's1 s3' s2 s2-c
+expect "its NAT does not keep them" reaches_published_port 's1 s3'
+expect_within 10 "these connections end at their server, too" has_closed s3
 expect "a list of clients applies to it" reaches_by tcp $VIP4 81 TimeoutError s2
 expect "its large requests and answers pass" transfers s2 s2-c
 ln -s s2-c /run/netns/s2-c-later
-hold s2-c-later
+hold s2-c-later client
 move_vips s1 lb1
+# The former holder might be dead.
+nft "table netdev former { chain c { type filter hook ingress device lb1 priority 0; ip6 daddr $VIP6 drop; }; }"
 expect "connections survive a drain, and a failover to their own node" have_kept drain
+nft delete table netdev former
 
 for node in lb1 s1; do restart_node $node; done
 on s2 systemctl restart lbhost
@@ -193,10 +222,19 @@ pkill -f "$PROGRAM hold"
 on s1 lbctl undrain node s1 >/dev/null
 kill "${SERVER[s2:80]}"
 expect_within 10 "a backend whose server has stopped reaches the others" reaches 80 's1 s3' s2 s2-c
+start_in s3 python3 -B "$PROGRAM" wait $DATABASE 5432 >$RUN/log/idle.log
+wait_for 10 "an idle connection" grep -qx s3 $RUN/log/idle.log
 kill "${SERVER[s3:8008]}"
 serve s2 8008
 expect_within 10 "a former primary reaches the new one" reaches_by tcp $DATABASE 5432 s2 s3
+expect_within 10 "its idle connection to itself is reset" grep -x ConnectionResetError $RUN/log/idle.log
 expect "a node reaches it, too" reaches_by tcp $DATABASE 5432 s2 lb1
+
+kill "${SERVER[s1:80]}"
+expect_within 15 "a node whose server has stopped reaches the others" reaches 80 s3 s1 s1-c
+expect_within 10 "no other backend answers its checks" fails_own_check s1
+expect "nor its probes" fails_own_probe s1
+serve s1 80 81 84
 
 on lb1 sed -i 's/, {name: s3, address: 192.0.2.23}//' /etc/holdfast/holdfast.yaml
 on lb1 lbctl apply --allow-outage >>$RUN/log/apply.log

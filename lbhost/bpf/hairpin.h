@@ -26,8 +26,9 @@ HF_INLINE struct hf_own_server hf_find_own_server(struct __sk_buff *skb, const s
 	if (listener)
 		__builtin_memcpy(to.destination, listener->address.word, sizeof(to.destination));
 	/* The host's NAT may yet lead a container's packet to a server that has no socket here. */
-	return (struct hf_own_server){ port, !hf_is_from_container(skb) &&
-						     hf_match_socket(skb, &to) == HF_NO_SOCKET };
+	return (struct hf_own_server){ to.destination_port,
+				       !hf_is_from_container(skb) &&
+					       hf_match_socket(skb, &to) == HF_NO_SOCKET };
 }
 
 /* Steers a local client's packet to its socket, and remembers from which address a UDP server must

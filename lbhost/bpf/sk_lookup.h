@@ -19,6 +19,7 @@
 
 #include "lbhost/bpf/skb_parse.h"
 #include "lbhost/bpf/socket.h"
+#include "lib/packet/tuple.h"
 
 #define HF_AF_INET 2
 
@@ -113,12 +114,6 @@ HF_INLINE const struct hf_host_listener *hf_steer_packet(struct __sk_buff *skb,
 					       hf_opaque_word((ctx)->end##_ip6[1]),    \
 					       hf_opaque_word((ctx)->end##_ip6[2]),    \
 					       hf_opaque_word((ctx)->end##_ip6[3]) } })
-
-HF_INLINE __u32 hf_opaque_word(__u32 word)
-{
-	HF_OPAQUE(word);
-	return word;
-}
 
 /* Makes `sk`, unless it is NULL, the result of the kernel's socket lookup, and releases the
  * reference to it. */

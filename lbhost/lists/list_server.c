@@ -8,6 +8,7 @@
 
 #include "lbhost/dataplane/programs.h"
 #include "lbhost/lists/sockets.h"
+#include "lbhost/own_clients.h"
 #include "lib/backend/connection_list.h"
 #include "lib/base/cleanup.h"
 #include "lib/base/log.h"
@@ -255,13 +256,15 @@ static void send_report(struct list_request *r)
 static void accept_roles(struct list_request *r)
 {
 	static char confirmation;
+	const struct hf_host *host = r->server->host;
 	struct hf_service_roles *roles = hf_service_roles_read(r->body, r->parsed.service_count);
 
-	if (roles) {
-		hf_hairpin_set_roles(r->server->host->hairpin, roles);
-		hf_host_update_hairpin(r->server->host);
-		uv_try_write((uv_stream_t *)r, &(uv_buf_t){ &confirmation, 1 }, 1);
+	if (roles && hf_hairpin_set_roles(host->hairpin, roles)) {
+		hf_host_update_hairpin(host);
+		hf_own_clients_reset(host, roles);
 	}
+	if (roles)
+		uv_try_write((uv_stream_t *)r, &(uv_buf_t){ &confirmation, 1 }, 1);
 	close_request(r);
 }
 

@@ -81,6 +81,7 @@ static int read_socket(const struct nlmsghdr *message, void *context)
 		.peer_port = ntohs(m->id.idiag_dport),
 		.is_half_open = m->idiag_state == TCP_SYN_RECV,
 		.inode = m->idiag_inode,
+		.cookie = { m->id.idiag_cookie[0], m->id.idiag_cookie[1] },
 		.queued = m->idiag_rqueue,
 		.queue_max = m->idiag_wqueue,
 		/* A default for sockets without TCP info, which are either half open or closed.
@@ -164,6 +165,28 @@ int hf_sockets_each_at_vips(const struct hf_host_settings *s, enum hf_socket_sta
 	return dump_sockets(IPPROTO_TCP, states, s->allowed[HF_HOST_VIP],
 			    s->allowed_count[HF_HOST_VIP],
 			    (struct socket_visitor){ visit, context });
+}
+
+int hf_socket_reset(const struct hf_socket *socket)
+{
+	char buffer[256] __attribute__((aligned(8)));
+	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
+	struct inet_diag_req_v2 *target = mnl_nlmsg_put_extra_header(request, sizeof(*target));
+	int err;
+
+	request->nlmsg_type = SOCK_DESTROY;
+	request->nlmsg_flags = NLM_F_REQUEST | NLM_F_ACK;
+	target->sdiag_family = socket->local.family == 4 ? AF_INET : AF_INET6;
+	target->sdiag_protocol = IPPROTO_TCP;
+	target->id.idiag_sport = htons(socket->port);
+	target->id.idiag_dport = htons(socket->peer_port);
+	memcpy(target->id.idiag_src, socket->local.word, sizeof(target->id.idiag_src));
+	memcpy(target->id.idiag_dst, socket->peer.word, sizeof(target->id.idiag_dst));
+	/* Without the cookie, the kernel would take the listener for a connection that has ended.
+	 */
+	memcpy(target->id.idiag_cookie, socket->cookie, sizeof(socket->cookie));
+	err = hf_netlink_request(NETLINK_SOCK_DIAG, request, NULL, NULL);
+	return err == -ENOENT || err == -ESTALE ? 0 : err;
 }
 
 static bool write_list_entry(void *out, const struct hf_conn_list_entry *entry)

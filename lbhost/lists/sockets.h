@@ -26,7 +26,8 @@ struct hf_socket {
 	/* Milliseconds since the client's last packet (`idle_ms`), the client's last data
 	 * (`received_ms`), and the host's last data (`sent_ms`; UINT32_MAX: never). */
 	uint32_t idle_ms, received_ms, sent_ms;
-	uint32_t inode; /* 0: no process has accepted the connection yet */
+	uint32_t inode;	    /* 0: no process has accepted the connection yet */
+	uint32_t cookie[2]; /* the kernel's ID of the socket */
 	uint64_t cgroup;
 };
 
@@ -37,6 +38,9 @@ typedef bool (*hf_socket_visitor)(void *context, const struct hf_socket *socket)
 int hf_sockets_each_listener(uint8_t protocol, hf_socket_visitor visit, void *context);
 int hf_sockets_each_at_vips(const struct hf_host_settings *settings, enum hf_socket_states states,
 			    hf_socket_visitor visit, void *context);
+
+/* Ends a TCP connection with a reset, as `ss -K` does. Returns 0 or a negative errno. */
+int hf_socket_reset(const struct hf_socket *socket);
 
 /* Makes the connection entries of a connection list (lib/backend/connection_list.h), which the
  * caller frees. It needs seconds for a million connections, and may run in any thread. `nat` is

@@ -48,7 +48,7 @@ static __always_inline bool parse_flow(struct __sk_buff *skb, struct hf_headers 
 static __always_inline void avoid_clients(struct __sk_buff *skb, struct hf_tuple *reply)
 {
 	reply->destination_port |= bpf_htons(1);
-	for (int i = 1; i <= PORT_TRIES && hf_match_socket(skb, reply) == HF_CONNECTED_SOCKET; i++)
+	for (int i = 1; i <= PORT_TRIES && hf_match_socket(skb, reply) >= HF_CONNECTED_SOCKET; i++)
 		reply->destination_port ^= bpf_htons(2 * i);
 }
 
@@ -177,7 +177,7 @@ int holdfast_probe_in(struct __sk_buff *skb)
 	__builtin_memcpy(to.source, placeholder->address, sizeof(to.source));
 	to.destination_port = placeholder->port;
 	/* The entry outlives its probe, and a client may have the port now. */
-	if (hf_match_socket(skb, &to) != HF_CONNECTED_SOCKET)
+	if (hf_match_socket(skb, &to) < HF_CONNECTED_SOCKET)
 		return TC_ACT_UNSPEC;
 	return hf_store_tuple(skb, &h, &to) ? TC_ACT_SHOT : TC_ACT_UNSPEC;
 }

@@ -18,6 +18,7 @@
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/plan/core/plan.h"
 #include "lbnode/reach/vip_probes.h"
+#include "lib/hairpin/types.h"
 #include "lib/net/sockaddr.h"
 
 /* Makes a TCP socket delay the last step of its handshake, and makes close() send a reset. */
@@ -71,7 +72,7 @@ static int connect_through_tunnel(const struct hf_check_runner *check_runner, ui
 	if (conn->socket >= 0 && is_knock)
 		stay_half_open(conn->socket);
 	if (conn->socket < 0 ||
-	    (!is_this_machine && hf_probe_mark_socket(conn->socket, mark) < 0) ||
+	    hf_probe_mark_socket(conn->socket, is_this_machine ? HF_OWN_PROBE_MARK : mark) < 0 ||
 	    connect(conn->socket, (struct sockaddr *)&to, length) < 0 ||
 	    (type == SOCK_DGRAM && send(conn->socket, "", 0, 0) < 0))
 		return errno;

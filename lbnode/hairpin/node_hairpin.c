@@ -16,6 +16,7 @@
 #include "lbnode/plan/planner.h"
 #include "lib/base/array.h"
 #include "lib/base/log.h"
+#include "lib/bpf/features.h"
 #include "lib/hairpin/hairpin.h"
 #include "lib/kernel/netlink.h"
 #include "lib/packet/own_backend.h"
@@ -41,6 +42,10 @@ int hf_node_hairpin_open(struct hf_node_hairpin **hairpin, const struct hf_node_
 	if (deps->lbnode->config->is_for_kubernetes)
 		return 0;
 	hf_hairpin_reuse_maps(deps->lbnode->instance, h->bpf->obj);
+	if (!hf_kernel_has_feature("cgroups")) {
+		bpf_program__set_autoload(h->bpf->progs.holdfast_bind4, false);
+		bpf_program__set_autoload(h->bpf->progs.holdfast_bind6, false);
+	}
 	err = hairpin_bpf__load(h->bpf);
 	if (err) {
 		hf_error("the kernel refuses the programs for this node's own connections: %s; "

@@ -4,6 +4,7 @@
 #include "lbnode/dataplane/probe_tunnel.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/lbnode.h"
+#include "lib/hairpin/types.h"
 
 /* Returns the address that a tunnelled probe's socket connects to. The packets are redirected into
  * the tunnel and never reach that address, but it needs a route. It is the backend's own address if
@@ -58,6 +59,7 @@ bool hf_probe_paths_find(const struct hf_probe_paths *paths, uint32_t probe_id,
 	if (!to->vip || (is_own && is_lbhost_ready(paths->forwarding, id))) {
 		if (t->member->port && !check->has_own_port)
 			to->port = t->member->port;
+		to->mark = to->vip ? HF_OWN_PROBE_MARK : 0;
 		return true;
 	}
 	to->address = select_connect_address(is_own ? NULL : &t->member->address, &check->vip);

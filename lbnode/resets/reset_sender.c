@@ -105,7 +105,7 @@ static uint32_t read_pool(struct hf_reset_sender *s, const struct hf_plan_pool *
 	s->wanted_reports[id] = resets ? HF_REPORT_SYNS : 0;
 	for (uint32_t i = 0; i < hf_plan_total_backends(pool); i++) {
 		const struct hf_backend_status *b = &pool->backends[i];
-		const bool is_terminated = b->resets_connections || b->state == HF_USABLE_DISABLED;
+		const bool is_terminated = hf_backend_is_terminated(b);
 		const uint16_t backend =
 			resets || is_terminated
 				? hf_backends_id(s->deps.backends, b->member.identity)

@@ -5,6 +5,8 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lib/net/protocol.h"
+
 struct wire_entry {
 	uint8_t family, length, protocol, role;
 	uint16_t port, last_port;
@@ -21,6 +23,40 @@ struct hf_service_roles *hf_service_roles_new(uint32_t count)
 	if (roles)
 		roles->count = count;
 	return roles;
+}
+
+static int compare_entries(const void *left, const void *right)
+{
+	const struct hf_role_entry *a = left, *b = right;
+	const int by_address = memcmp(&a->vips.address, &b->vips.address, sizeof(a->vips.address));
+	const int by_ports = (b->last_port - b->port) - (a->last_port - a->port);
+	const int by_protocol = (b->protocol == HF_PROTOCOL_ALL) - (a->protocol == HF_PROTOCOL_ALL);
+
+	if (a->vips.length != b->vips.length)
+		return a->vips.length < b->vips.length ? -1 : 1;
+	if (by_address || by_ports)
+		return by_address ?: by_ports;
+	return by_protocol ?: memcmp(a, b, sizeof(*a));
+}
+
+void hf_service_roles_sort(struct hf_service_roles *roles)
+{
+	qsort(roles->entry, roles->count, sizeof(roles->entry[0]), compare_entries);
+}
+
+const struct hf_role_entry *hf_service_roles_find(const struct hf_service_roles *roles,
+						  const struct hf_address *vip, uint16_t port,
+						  uint8_t protocol)
+{
+	for (uint32_t i = roles->count; i-- > 0;) {
+		const struct hf_role_entry *e = &roles->entry[i];
+
+		if (e->port <= port && port <= e->last_port &&
+		    (e->protocol == protocol || e->protocol == HF_PROTOCOL_ALL) &&
+		    hf_prefix_contains(&e->vips, vip))
+			return e;
+	}
+	return NULL;
 }
 
 void hf_service_roles_write(uint8_t *out, const struct hf_service_roles *roles)

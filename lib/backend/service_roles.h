@@ -36,6 +36,13 @@ struct hf_service_roles {
 /* Returns zeroed roles, which the caller frees, or NULL. */
 struct hf_service_roles *hf_service_roles_new(uint32_t count);
 
+/* Returns the most specific of the sorted services for this address, port and protocol, or NULL. */
+const struct hf_role_entry *hf_service_roles_find(const struct hf_service_roles *roles,
+						  const struct hf_address *vip, uint16_t port,
+						  uint8_t protocol);
+/* Sorts the services so that the more specific ones come last. */
+void hf_service_roles_sort(struct hf_service_roles *roles);
+
 /* Writes HF_ROLES_SIZE() bytes. */
 void hf_service_roles_write(uint8_t *out, const struct hf_service_roles *roles);
 /* Reads HF_ROLES_SIZE(count) bytes. Returns NULL if they are invalid, or memory is short. */

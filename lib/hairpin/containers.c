@@ -66,7 +66,8 @@ static bool has_uplink(const struct link_dump *d, uint32_t ifindex)
 }
 
 void hf_container_links_visit(struct hf_nic_names nics,
-			      void (*visit)(void *context, uint32_t ifindex), void *context)
+			      void (*visit)(void *context, uint32_t ifindex, bool is_port),
+			      void *context)
 {
 	char buffer[256] __attribute__((aligned(8)));
 	struct nlmsghdr *request = mnl_nlmsg_put_header(buffer);
@@ -83,6 +84,6 @@ void hf_container_links_visit(struct hf_nic_names nics,
 		if ((l->master ? l->is_container_veth && has_netfilter
 			       : l->is_container_veth || l->is_bridge) &&
 		    !has_uplink(&d, l->master ?: l->ifindex))
-			visit(context, l->ifindex);
+			visit(context, l->ifindex, l->master);
 	free(d.all);
 }

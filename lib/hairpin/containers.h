@@ -9,6 +9,7 @@
  * namespace. Those over which `nics` receive are left out. So are a bridge's ports, unless
  * br_netfilter translates and reassembles their packets before the bridge has them. */
 void hf_container_links_visit(struct hf_nic_names nics,
-			      void (*visit)(void *context, uint32_t ifindex), void *context);
+			      void (*visit)(void *context, uint32_t ifindex, bool is_port),
+			      void *context);
 
 #endif

@@ -14,6 +14,7 @@
 #include "lib/bpf/cgroup.h"
 #include "lib/hairpin/hooks.h"
 #include "lib/hairpin/tables.h"
+#include "lib/kernel/next_hop.h"
 
 #define RESTORE_INTERVAL_MS 1000
 /* However often the network changes, following it takes at most one part in so many of the time. */
@@ -78,18 +79,32 @@ void hf_hairpin_delete(struct hf_hairpin *h)
 	free(h);
 }
 
-void hf_hairpin_set_roles(struct hf_hairpin *h, struct hf_service_roles *roles)
+bool hf_hairpin_set_roles(struct hf_hairpin *h, struct hf_service_roles *roles)
 {
 	const struct hf_hairpin_lease lease = { hf_now().ms / 1000, roles->lifetime_s };
 
 	bpf_map_update_elem(bpf_object__find_map_fd_by_name(h->hooks.object, "hairpin_lease"),
 			    &(uint32_t){ 0 }, &lease, BPF_ANY);
-	hf_hairpin_sort_roles(roles);
+	hf_service_roles_sort(roles);
 	h->have_roles_changed |=
 		!h->roles || h->roles->count != roles->count ||
 		memcmp(h->roles->entry, roles->entry, roles->count * sizeof(roles->entry[0])) != 0;
 	free(h->roles);
 	h->roles = roles;
+	return h->have_roles_changed;
+}
+
+bool hf_hairpin_is_own_client(const struct hf_hairpin *h, const struct hf_address *client)
+{
+	struct hf_route route;
+
+	if (hf_route_find(NULL, client, &route))
+		return false;
+	for (uint32_t i = 0; i < h->hooks.count; i++)
+		if (h->hooks.hook[i].kind == HF_HOOK_FROM_CONTAINER &&
+		    h->hooks.hook[i].ifindex == route.ifindex)
+			return true;
+	return route.is_local;
 }
 
 void hf_hairpin_add_vip(struct hf_hairpin *h, const struct hf_address *vip)

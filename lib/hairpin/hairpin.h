@@ -41,8 +41,11 @@ struct hf_hairpin *hf_hairpin_new(const char *instance, struct bpf_object *objec
 				  enum hf_tc_handle handle);
 void hf_hairpin_delete(struct hf_hairpin *hairpin);
 
-/* Takes ownership of this host's new roles, which also show that a node works. */
-void hf_hairpin_set_roles(struct hf_hairpin *hairpin, struct hf_service_roles *roles);
+/* Takes ownership of this host's new roles, which also show that a node works, and sorts them.
+ * Returns whether they differ from those in force. */
+bool hf_hairpin_set_roles(struct hf_hairpin *hairpin, struct hf_service_roles *roles);
+/* Whether the address is this host's, or that of one of its containers. */
+bool hf_hairpin_is_own_client(const struct hf_hairpin *hairpin, const struct hf_address *client);
 /* Has this VIP's packets looked at, even if no roles name it. */
 void hf_hairpin_add_vip(struct hf_hairpin *hairpin, const struct hf_address *vip);
 /* Call it when routes, addresses or interfaces have changed. */

@@ -37,9 +37,16 @@ struct hook_update {
 
 static struct hf_tc_filter filter_of(enum hf_tc_handle handle, enum hf_hairpin_hook_kind kind)
 {
-	return (struct hf_tc_filter){ kind == HF_HOOK_REPLIES ? "holdfast_reply" : "holdfast_local",
+	static const char *const programs[HF_HOOK_KINDS] = {
+		[HF_HOOK_LOOPBACK] = "holdfast_local",
+		[HF_HOOK_REPLIES] = "holdfast_reply",
+		[HF_HOOK_FROM_CONTAINER] = "holdfast_local",
+		[HF_HOOK_TO_CONTAINER] = "holdfast_nat",
+	};
+
+	return (struct hf_tc_filter){ programs[kind],
 				      "the program for this host's own connections to VIPs", handle,
-				      kind == HF_HOOK_LOOPBACK };
+				      kind == HF_HOOK_LOOPBACK || kind == HF_HOOK_TO_CONTAINER };
 }
 
 static struct bpf_program *find_program(const struct hf_hairpin_hooks *h, const char *name)
@@ -97,7 +104,7 @@ static void want_hook(struct hook_update *u, uint32_t ifindex, enum hf_hairpin_h
 			h->hook[i].is_wanted = true;
 			return;
 		}
-	if (kind == HF_HOOK_CONTAINER && hf_now().ms > u->deadline.ms) {
+	if (kind >= HF_HOOK_FROM_CONTAINER && hf_now().ms > u->deadline.ms) {
 		u->is_complete = false;
 	} else if (h->count < HF_HAIRPIN_HOOKS_MAX && if_indextoname(ifindex, name)) {
 		hf_tc_filter_attach(&filter, h->instance, name,
@@ -106,9 +113,11 @@ static void want_hook(struct hook_update *u, uint32_t ifindex, enum hf_hairpin_h
 	}
 }
 
-static void want_container_hook(void *update, uint32_t ifindex)
+static void want_container_hook(void *update, uint32_t ifindex, bool is_port)
 {
-	want_hook(update, ifindex, HF_HOOK_CONTAINER);
+	want_hook(update, ifindex, HF_HOOK_FROM_CONTAINER);
+	if (!is_port)
+		want_hook(update, ifindex, HF_HOOK_TO_CONTAINER);
 }
 
 static void detach_unwanted(struct hf_hairpin_hooks *h)

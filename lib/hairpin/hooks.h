@@ -5,10 +5,16 @@
 
 #include "lib/hairpin/hairpin.h"
 
-#define HF_HAIRPIN_HOOKS_MAX 512
+#define HF_HAIRPIN_HOOKS_MAX 1024
 #define HF_HAIRPIN_UNDO_MAP  "hairpin_undo"
 
-enum hf_hairpin_hook_kind { HF_HOOK_LOOPBACK, HF_HOOK_CONTAINER, HF_HOOK_REPLIES, HF_HOOK_KINDS };
+enum hf_hairpin_hook_kind {
+	HF_HOOK_LOOPBACK,
+	HF_HOOK_REPLIES,
+	HF_HOOK_FROM_CONTAINER,
+	HF_HOOK_TO_CONTAINER,
+	HF_HOOK_KINDS
+};
 
 struct hf_hairpin_hook {
 	uint32_t ifindex;

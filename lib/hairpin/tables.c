@@ -24,21 +24,6 @@ struct table_writer {
 	int err;
 };
 
-static int compare_roles(const void *left, const void *right)
-{
-	const struct hf_role_entry *a = left, *b = right;
-
-	return memcmp(&a->vips, &b->vips, sizeof(a->vips))
-		       ?: (b->last_port - b->port) - (a->last_port - a->port)
-			  ?: (b->protocol == HF_PROTOCOL_ALL) - (a->protocol == HF_PROTOCOL_ALL)
-			     ?: memcmp(a, b, sizeof(*a));
-}
-
-void hf_hairpin_sort_roles(struct hf_service_roles *roles)
-{
-	qsort(roles->entry, roles->count, sizeof(roles->entry[0]), compare_roles);
-}
-
 static struct hf_hairpin_prefix key_of(const struct hf_prefix *vips)
 {
 	struct hf_hairpin_prefix key = { .length = HF_HAIRPIN_FAMILY_BITS + vips->length,

@@ -7,8 +7,6 @@
 
 struct bpf_object;
 
-/* Sorts services by their VIPs, and the more specific ones last. */
-void hf_hairpin_sort_roles(struct hf_service_roles *roles);
 /* Replaces the roles by those of the sorted `roles` whose VIPs are local, or may become so. */
 void hf_hairpin_write_roles(const struct bpf_object *object, const struct hf_service_roles *roles);
 void hf_hairpin_write_vip(const struct bpf_object *object, const struct hf_address *vip);

@@ -7,10 +7,14 @@
 
 /* What a host is to a service. The numbers are sent from nodes to lbhost. */
 enum hf_service_role {
-	HF_ROLE_NONE,	  /* down, or not a member of the pool */
-	HF_ROLE_DRAINING, /* keeps its flows, and gets no new ones */
+	HF_ROLE_NONE,	    /* down, or not a member of the pool */
+	HF_ROLE_TERMINATED, /* its connections are reset */
+	HF_ROLE_DRAINING,   /* keeps its flows, and gets no new ones */
 	HF_ROLE_SERVING,
 };
+
+/* The SO_MARK of a node's checks of its own backend, which never leave. */
+#define HF_OWN_PROBE_MARK 0x48470000
 
 /* A prefix of VIPs, as the key of a trie. */
 struct hf_hairpin_prefix {

@@ -30,6 +30,13 @@ struct hf_headers {
 	__u8 tcp_flags;
 };
 
+/* Keeps the compiler from merging the reads of a socket's fields, which the verifier refuses. */
+HF_INLINE __u32 hf_opaque_word(__u32 word)
+{
+	HF_OPAQUE(word);
+	return word;
+}
+
 HF_INLINE bool hf_is_equal_address(const __u32 *a, const __u32 *b)
 {
 	return !((a[0] ^ b[0]) | (a[1] ^ b[1]) | (a[2] ^ b[2]) | (a[3] ^ b[3]));
@@ -185,17 +192,23 @@ __attribute__((noinline)) int hf_store_tuple(struct __sk_buff *skb, const struct
 	       hf_store_address(skb, h, false, to->destination, checksum);
 }
 
-enum hf_socket_match { HF_NO_SOCKET, HF_LISTENING_SOCKET, HF_CONNECTED_SOCKET };
+enum hf_socket_match {
+	HF_NO_SOCKET,
+	HF_LISTENING_SOCKET,
+	HF_CONNECTED_SOCKET,
+	HF_CONNECTED_ON_DEVICE, /* it receives from one interface or VRF only */
+};
 
 HF_INLINE enum hf_socket_match hf_release_match(struct bpf_sock *sk, __u32 unconnected_state)
 {
-	bool is_connected;
+	enum hf_socket_match match = HF_LISTENING_SOCKET;
 
 	if (!sk)
 		return HF_NO_SOCKET;
-	is_connected = sk->state != unconnected_state;
+	if (sk->state != unconnected_state)
+		match = sk->bound_dev_if ? HF_CONNECTED_ON_DEVICE : HF_CONNECTED_SOCKET;
 	bpf_sk_release(sk);
-	return is_connected ? HF_CONNECTED_SOCKET : HF_LISTENING_SOCKET;
+	return match;
 }
 
 /* Not inlined: the verifier refuses an instruction that reads both kinds of socket. */

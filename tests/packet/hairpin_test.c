@@ -74,7 +74,7 @@ static void set_roles(const struct hf_role_entry *entries, uint32_t count)
 		roles->entry[i] = entries[i];
 		roles->entry[i].may_be_local = true;
 	}
-	hf_hairpin_sort_roles(roles);
+	hf_service_roles_sort(roles);
 	hf_hairpin_write_roles(programs->obj, roles);
 	free(roles);
 }

@@ -11,10 +11,9 @@ enum hf_service_role hf_role_of_backend(const struct hf_backend_status *b)
 {
 	if (b->weight)
 		return HF_ROLE_SERVING;
-	return b->state == HF_USABLE_DOWN || b->state == HF_USABLE_DISABLED || b->has_stopped ||
-			       b->resets_connections
-		       ? HF_ROLE_NONE
-		       : HF_ROLE_DRAINING;
+	if (hf_backend_is_terminated(b))
+		return HF_ROLE_TERMINATED;
+	return b->state == HF_USABLE_DOWN || b->has_stopped ? HF_ROLE_NONE : HF_ROLE_DRAINING;
 }
 
 static int compare_hosts(const void *left, const void *right)

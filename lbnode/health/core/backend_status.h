@@ -103,6 +103,12 @@ static inline bool hf_backend_is_out_of_service(const struct hf_backend_status *
 	       s->state == HF_USABLE_REMOVED;
 }
 
+/* Whether the backend's open connections are reset. */
+static inline bool hf_backend_is_terminated(const struct hf_backend_status *s)
+{
+	return s->resets_connections || s->state == HF_USABLE_DISABLED;
+}
+
 /* Whether the backend is removed, and does not serve as a fallback. */
 static inline bool hf_backend_is_unlisted(const struct hf_backend_status *s)
 {

@@ -32,7 +32,7 @@ struct hf_probe_target {
 	uint32_t timeout_ms; /* of the exchange */
 	bool is_urgent;	     /* the exchange goes before others of its pool */
 	/* For probes through a tunnel: */
-	uint32_t mark;		      /* socket mark that selects the tunnel; 0: no tunnel */
+	uint32_t mark;		      /* socket mark that selects the path; 0: none */
 	const struct hf_address *vip; /* the packets' destination inside the tunnel */
 };
 

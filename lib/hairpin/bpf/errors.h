@@ -71,10 +71,10 @@ HF_SUBPROGRAM int hf_reply_too_big(struct __sk_buff *skb, const struct hf_header
 	    bpf_skb_load_bytes(skb, 0, e.quote + ETH_ALEN, ETH_ALEN) ||
 	    bpf_skb_store_bytes(skb, 0, e.quote, 2 * ETH_ALEN, 0))
 		return TC_ACT_SHOT;
-	return bpf_redirect(skb->ifindex, skb->ifindex == HF_LOOPBACK_IFINDEX ? BPF_F_INGRESS : 0);
+	return bpf_redirect(skb->ifindex, hf_flags_to_sender(skb));
 }
 
-/* Gives an error, and the packet that it quotes, the client's own address and port. */
+/* Gives an error, and the packet that it quotes, the addresses and ports that the client knows. */
 HF_INLINE bool hf_translate_error(struct __sk_buff *skb, const struct hf_headers *h,
 				  const struct hf_headers *quoted, const struct hf_tuple *reply)
 {
@@ -85,6 +85,8 @@ HF_INLINE bool hf_translate_error(struct __sk_buff *skb, const struct hf_headers
 	return !hf_store_address(skb, h, false, reply->destination,
 				 (struct hf_checksum_field){ of_addresses, BPF_F_PSEUDO_HDR }) &&
 	       !hf_store_address(skb, quoted, true, reply->destination,
+				 (struct hf_checksum_field){ of_addresses, 0 }) &&
+	       !hf_store_address(skb, quoted, false, reply->source,
 				 (struct hf_checksum_field){ of_addresses, 0 }) &&
 	       !hf_store_ports(skb, quoted, reply->ports >> 16 | reply->ports << 16,
 			       (struct hf_checksum_field){ offset, 0 });

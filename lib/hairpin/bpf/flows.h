@@ -29,13 +29,31 @@ struct hf_hairpin_flow {
 	/* For HF_ACTION_DELIVER: the interface, and the frame's two MAC addresses. */
 	__u32 ifindex;
 	__u8 macs[2 * ETH_ALEN];
-	__u32 action;
+	__u16 action;
+	__u16 redirect_flags; /* BPF_F_INGRESS: the client is a socket of this host */
 };
 
 /* Open TCP connections that are translated. They have a map of their own, so that short flows can't
  * evict them. All other entries can be made again from their next packet. */
 HF_KEYED_MAP(LRU_HASH, struct hf_tuple, struct hf_hairpin_flow, 16384) hairpin_conns SEC(".maps");
 HF_KEYED_MAP(LRU_HASH, struct hf_tuple, struct hf_hairpin_flow, 8192) hairpin_recent SEC(".maps");
+
+HF_INLINE bool hf_is_from_container(const struct __sk_buff *skb)
+{
+	return skb->ifindex != HF_LOOPBACK_IFINDEX && skb->ingress_ifindex;
+}
+
+/* Whether the host's NAT has led the packet of one of the host's sockets to a container. */
+HF_INLINE bool hf_is_after_nat(const struct __sk_buff *skb)
+{
+	return skb->ifindex != HF_LOOPBACK_IFINDEX && !skb->ingress_ifindex;
+}
+
+/* Returns the flags of the redirect that takes a packet back to its sender. */
+HF_INLINE __u16 hf_flags_to_sender(const struct __sk_buff *skb)
+{
+	return hf_is_from_container(skb) ? 0 : BPF_F_INGRESS;
+}
 
 HF_INLINE void hf_get_fragment_key(struct hf_tuple *key, const struct hf_headers *h)
 {
@@ -90,8 +108,8 @@ HF_INLINE int hf_redirect_to_node(struct __sk_buff *skb, const struct hf_tuple *
 	return bpf_redirect_neigh(vip->ifindex, &hop, sizeof(hop), 0);
 }
 
-/* The host's own sockets get their packets through the loopback device, by which theirs have left.
- * Other interfaces would refuse a source address that is local. */
+/* The host's own sockets get their packets through the interface by which theirs have left. A NIC
+ * would refuse a source address that is local. */
 HF_INLINE int hf_deliver(struct __sk_buff *skb, const struct hf_hairpin_flow *flow)
 {
 	if (skb->vlan_present)
@@ -102,10 +120,8 @@ HF_INLINE int hf_deliver(struct __sk_buff *skb, const struct hf_hairpin_flow *fl
 		skb->tc_index = HF_TC_TRANSLATED;
 		return bpf_redirect(HF_LOOPBACK_IFINDEX, 0);
 	}
-	if (flow->ifindex != HF_LOOPBACK_IFINDEX)
-		return bpf_redirect(flow->ifindex, 0);
 	bpf_skb_change_type(skb, PACKET_HOST);
-	return bpf_redirect(HF_LOOPBACK_IFINDEX, BPF_F_INGRESS);
+	return bpf_redirect(flow->ifindex, flow->redirect_flags);
 }
 
 /* Rewrites and redirects a packet as its flow says. Returns tc's verdict. */

@@ -28,7 +28,8 @@ HF_INLINE bool hf_has_client(struct __sk_buff *skb, const struct hf_tuple *reply
 HF_SUBPROGRAM int hf_receive_unknown(struct __sk_buff *skb, const struct hf_headers *h)
 {
 	struct hf_hairpin_flow flow = { .ifindex = HF_LOOPBACK_IFINDEX,
-					.action = HF_ACTION_DELIVER };
+					.action = HF_ACTION_DELIVER,
+					.redirect_flags = BPF_F_INGRESS };
 	const struct hf_tuple *t = &h->tuple;
 
 	if (hf_is_hairpin_source(t->source, t->destination, t->family)) {
@@ -60,7 +61,7 @@ __attribute__((noinline)) int hf_receive_candidate(struct __sk_buff *skb)
 	if (h.tuple.protocol == IPPROTO_UDP || h.tcp_flags & HF_TCP_SYN)
 		hf_renew_lease();
 	/* While the VIP is not local, a socket may take a former flow's tuple unseen. */
-	if (h.tcp_flags & HF_TCP_SYN && hf_match_socket(skb, &h.tuple) == HF_CONNECTED_SOCKET) {
+	if (h.tcp_flags & HF_TCP_SYN && hf_match_socket(skb, &h.tuple) >= HF_CONNECTED_SOCKET) {
 		bpf_map_delete_elem(&hairpin_recent, &h.tuple);
 		return hf_receive_unknown(skb, &h);
 	}

@@ -20,11 +20,11 @@ static void role_follows_state_and_weight(void **state)
 		{ { .state = HF_USABLE_STARTING, .weight = 10 }, HF_ROLE_SERVING },
 		{ { .state = HF_USABLE_DOWN, .weight = 100 }, HF_ROLE_SERVING }, /* fails open */
 		{ { .state = HF_USABLE_DOWN }, HF_ROLE_NONE },
-		{ { .state = HF_USABLE_DISABLED }, HF_ROLE_NONE },
+		{ { .state = HF_USABLE_DISABLED }, HF_ROLE_TERMINATED },
 		{ { .state = HF_USABLE_DRAINED }, HF_ROLE_DRAINING },
 		{ { .state = HF_USABLE_DRAINED, .has_stopped = true }, HF_ROLE_NONE },
 		{ { .state = HF_USABLE_UP }, HF_ROLE_DRAINING }, /* a backup */
-		{ { .state = HF_USABLE_UP, .resets_connections = true }, HF_ROLE_NONE },
+		{ { .state = HF_USABLE_UP, .resets_connections = true }, HF_ROLE_TERMINATED },
 	};
 
 	(void)state;
