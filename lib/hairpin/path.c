@@ -11,11 +11,17 @@
 #include "lib/nic/ethtool.h"
 #include "lib/packet/own_backend.h"
 
+struct prefix_list {
+	struct hf_prefix *all;
+	uint32_t count;
+};
+
 struct hf_path_finder {
 	struct mnl_socket *kernel;
-	struct hf_prefix *local;
-	uint32_t local_count;
-	uint32_t node_link; /* the ifindex of HF_HOST_LINK; 0: there is none */
+	/* The local routes. Those to single addresses can be thousands, and are sorted. */
+	struct prefix_list hosts, wide;
+	uint32_t node_link;		 /* the ifindex of HF_HOST_LINK; 0: there is none */
+	uint32_t last_ifindex, last_mtu; /* of the interface that was last asked for its MTU */
 };
 
 static int collect_local_route(const struct nlmsghdr *message, void *finder)
@@ -24,14 +30,28 @@ static int collect_local_route(const struct nlmsghdr *message, void *finder)
 	const struct nlattr *a[RTA_MAX + 1] = { 0 };
 	struct hf_path_finder *f = finder;
 	struct hf_prefix to = { .length = rt->rtm_dst_len };
+	struct prefix_list *list;
 
 	hf_netlink_parse_attrs(message, sizeof(*rt), a, RTA_MAX);
 	if (!hf_netlink_attr_address(a[RTA_DST], rt->rtm_family, &to.address))
 		return MNL_CB_OK;
-	if (!HF_ARRAY_RESERVE(f->local, f->local_count + 1))
+	list = hf_prefix_is_host(&to) ? &f->hosts : &f->wide;
+	if (!HF_ARRAY_RESERVE(list->all, list->count + 1))
 		return MNL_CB_ERROR;
-	f->local[f->local_count++] = to;
+	list->all[list->count++] = to;
 	return MNL_CB_OK;
+}
+
+/* Orders prefixes by their addresses. `left` is equal to one whose address it contains. */
+static int compare_prefixes(const void *left, const void *right)
+{
+	const struct hf_prefix *a = left, *b = right;
+
+	if (a->address.family != b->address.family)
+		return a->address.family < b->address.family ? -1 : 1;
+	return hf_prefix_contains(a, &b->address)
+		       ? 0
+		       : memcmp(a->address.word, b->address.word, sizeof(a->address.word));
 }
 
 static int dump_local_routes(struct hf_path_finder *f, uint8_t af)
@@ -62,6 +82,9 @@ struct hf_path_finder *hf_path_finder_new(void)
 	if (f && (f->kernel = mnl_socket_open2(NETLINK_ROUTE, SOCK_CLOEXEC)) &&
 	    set_strict(f, true) == 0 && dump_local_routes(f, AF_UNSPEC) == 0 &&
 	    set_strict(f, false) == 0) {
+		if (f->hosts.count)
+			qsort(f->hosts.all, f->hosts.count, sizeof(*f->hosts.all),
+			      compare_prefixes);
 		f->node_link = hf_netlink_get_ifindex(HF_HOST_LINK);
 		return f;
 	}
@@ -75,17 +98,20 @@ void hf_path_finder_delete(struct hf_path_finder *f)
 		return;
 	if (f->kernel)
 		mnl_socket_close(f->kernel);
-	free(f->local);
+	free(f->hosts.all);
+	free(f->wide.all);
 	free(f);
 }
 
 bool hf_path_finder_is_local(const struct hf_path_finder *f, const struct hf_prefix *vips)
 {
-	for (const struct hf_prefix *local = f->local; local < f->local + f->local_count; local++)
+	for (const struct hf_prefix *local = f->wide.all; local < f->wide.all + f->wide.count;
+	     local++)
 		if (hf_prefix_contains(local, &vips->address) ||
 		    hf_prefix_contains(vips, &local->address))
 			return true;
-	return false;
+	return f->hosts.count &&
+	       bsearch(vips, f->hosts.all, f->hosts.count, sizeof(*f->hosts.all), compare_prefixes);
 }
 
 /* Finds the route that the VIPs' local one hides. The kernel is asked for ever more distant
@@ -94,35 +120,45 @@ static bool find_hidden_route(const struct hf_path_finder *f, const struct hf_pr
 			      struct hf_route *route)
 {
 	for (uint32_t bit = vips->length; bit-- > 0;) {
-		struct hf_address other = vips->address;
+		struct hf_prefix other = hf_prefix_of_host(&vips->address);
 		struct hf_fib_match match;
 
-		other.word[bit / 32] ^= htonl(1U << (31 - bit % 32));
-		if (hf_route_match(f->kernel, &other, &match) || !match.path_count ||
+		other.address.word[bit / 32] ^= htonl(1U << (31 - bit % 32));
+		if (hf_path_finder_is_local(f, &other) ||
+		    hf_route_match(f->kernel, &other.address, &match) || !match.path_count ||
 		    match.path[0].is_local || match.length > bit)
 			continue;
 		*route = match.path[0];
-		if (hf_address_equal(&route->via, &other))
+		if (hf_address_equal(&route->via, &other.address))
 			route->via.family = 0;
 		return true;
 	}
 	return false;
 }
 
-bool hf_path_find(const struct hf_path_finder *f, const struct hf_prefix *vips,
-		  struct hf_hairpin_vip *vip)
+static uint32_t read_mtu(struct hf_path_finder *f, uint32_t ifindex)
 {
 	char interface[IF_NAMESIZE];
+
+	if (ifindex != f->last_ifindex)
+		f->last_mtu = if_indextoname(ifindex, interface) ? hf_interface_mtu(interface) : 0;
+	f->last_ifindex = ifindex;
+	return f->last_mtu;
+}
+
+bool hf_path_find(struct hf_path_finder *f, const struct hf_prefix *vips,
+		  struct hf_hairpin_vip *vip)
+{
 	struct hf_route route;
 
 	if (!find_hidden_route(f, vips, &route) || !hf_address_is_routable(&route.source) ||
-	    hf_prefix_contains(vips, &route.source) || !if_indextoname(route.ifindex, interface))
+	    hf_prefix_contains(vips, &route.source))
 		return false;
 	memcpy(vip->source, route.source.word, sizeof(vip->source));
 	memcpy(vip->gateway, route.via.word, sizeof(vip->gateway));
 	vip->gateway_family = route.via.family;
-	vip->mtu = route.mtu ?: hf_interface_mtu(interface);
+	vip->mtu = route.mtu ?: read_mtu(f, route.ifindex);
 	vip->is_node_link = f->node_link != 0;
 	vip->ifindex = f->node_link ?: route.ifindex;
-	return true;
+	return vip->mtu;
 }

@@ -17,7 +17,7 @@ bool hf_path_finder_is_local(const struct hf_path_finder *finder, const struct h
 
 /* Sets the fields of *vip that describe the path. Returns false if there is no route, or if the
  * VIPs include the host's own address. */
-bool hf_path_find(const struct hf_path_finder *finder, const struct hf_prefix *vips,
+bool hf_path_find(struct hf_path_finder *finder, const struct hf_prefix *vips,
 		  struct hf_hairpin_vip *vip);
 
 #endif
