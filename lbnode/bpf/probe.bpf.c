@@ -33,6 +33,9 @@ HF_MAP(ARRAY, struct hf_tunnel_target, HF_PROBE_TARGETS) targets SEC(".maps");
 HF_GROWING_MAP(answers, LRU_HASH, 0, struct hf_probe_reply_key, struct hf_probe_placeholder,
 	       HF_PROBES_INITIAL);
 
+/* Whether a VIP that ends with this byte has been probed. It spares other traffic the lookup. */
+bool is_probed[256];
+
 #define L2_LENGTH  sizeof(struct ethhdr)
 #define PORT_TRIES 8
 
@@ -77,6 +80,7 @@ static __always_inline bool address_to_vip(struct __sk_buff *skb, const struct h
 	__builtin_memcpy(reply.source, vip, sizeof(reply.source));
 	avoid_clients(skb, &reply);
 	key = reply_key_of(&reply);
+	is_probed[vip[reply.family == 4 ? 0 : 3] >> 24] = true;
 	hf_tuple_reverse(&to, &reply);
 	return !hf_store_tuple(skb, h, &to) && !hf_growing_update(answers, &key, &placeholder);
 }
@@ -158,6 +162,17 @@ int holdfast_probe_out(struct __sk_buff *skb)
 	return encapsulate(skb, &h.tuple, backend, nexthop);
 }
 
+static __always_inline bool may_be_reply(struct __sk_buff *skb)
+{
+	const __u32 last_byte = skb->protocol == bpf_htons(ETH_P_IP)
+					? offsetof(struct iphdr, daddr) - 1
+					: offsetof(struct ipv6hdr, daddr) - 1;
+	const __u8 *source = hf_bytes_at((void *)(long)skb->data + L2_LENGTH + last_byte, 1,
+					 (void *)(long)skb->data_end);
+
+	return !source || is_probed[*source];
+}
+
 /* Ingress: rewrites a probe's reply, so that the probe's socket accepts it. */
 SEC("tc")
 int holdfast_probe_in(struct __sk_buff *skb)
@@ -167,7 +182,7 @@ int holdfast_probe_in(struct __sk_buff *skb)
 	struct hf_headers h = {};
 	struct hf_tuple to;
 
-	if (!parse_flow(skb, &h))
+	if (!may_be_reply(skb) || !parse_flow(skb, &h))
 		return TC_ACT_UNSPEC;
 	key = reply_key_of(&h.tuple);
 	placeholder = hf_growing_lookup(answers, &key);
