@@ -11,6 +11,7 @@ hold ADDRESS PORT...
 """
 
 import contextlib
+import itertools
 import select
 import socket
 import socketserver
@@ -20,6 +21,7 @@ import threading
 TIMEOUT_S = 3
 FLOWS = 40
 HELD_FLOWS = 8
+ROUNDS_TO_ESTABLISH = 3  # a UDP flow counts as established after more than a second
 
 
 def answer(name, request):
@@ -121,14 +123,15 @@ def ask_held(s):
 def hold(*targets):
     """The TCP connections are idle between two checks. UDP flows would end, so they are not."""
     connections, flows = open_flows("tcp", targets), open_flows("udp", targets)
-    print("open", flush=True)
-    while True:
-        step = sys.stdin.readline() if select.select([sys.stdin], [], [], 1)[0] else None
+    for rounds in itertools.count():
+        step = sys.stdin.readline() if select.select([sys.stdin], [], [], 0.5)[0] else None
         for s, server in (flows | connections if step else flows).items():
             if (now := ask_held(s)) != server:
                 raise ConnectionError(f"{s} has moved from {server} to {now}")
         if step:
             print("kept", step.strip(), flush=True)
+        if rounds == ROUNDS_TO_ESTABLISH:
+            print("open", flush=True)
 
 
 if __name__ == "__main__":

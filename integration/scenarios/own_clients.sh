@@ -95,8 +95,8 @@ hold() { # HOST...
         HELD[$host]=$fd
         in_ns "$host" python3 -B "$PROGRAM" hold $VIP4 80 $VIP6 80 <&"$fd" >"$RUN/log/$host-held.log" 2>&1 &
         disown
-        wait_for 20 "the connections of $host" grep -qx open "$RUN/log/$host-held.log"
     done
+    for host in "$@"; do wait_for 20 "the connections of $host" grep -qx open "$RUN/log/$host-held.log"; done
 }
 have_kept() { # STEP
     local host
