@@ -168,6 +168,14 @@ static void check_packet(uint8_t protocol, const char *from, uint16_t from_port,
 	check_frame(&expected);
 }
 
+/* The source port of the last IPv4 packet. */
+static uint16_t sent_port(void)
+{
+	const uint8_t *l4 = out.bytes + ETH_HLEN + sizeof(struct iphdr);
+
+	return l4[0] << 8 | l4[1];
+}
+
 static bool leaves(uint8_t protocol, const char *vip, uint16_t port)
 {
 	static uint16_t own_port = 20000;
@@ -259,13 +267,28 @@ static void two_clients_with_one_port_stay_apart(void **state)
 	set_role(a, HF_ROLE_NONE);
 	send_packet(IPPROTO_TCP, a->own, 40000, a->vip, 80, HF_TCP_SYN);
 	send_packet(IPPROTO_TCP, a->vip, 40000, a->vip, 80, HF_TCP_SYN);
-	port = out.bytes[ETH_HLEN + 20] << 8 | out.bytes[ETH_HLEN + 21];
+	port = sent_port();
 	assert_int_not_equal(port, 40000);
 	check_packet(IPPROTO_TCP, a->own, port, a->vip, 80, HF_TCP_SYN);
 	receive_packet(IPPROTO_TCP, a->vip, 80, a->own, port);
 	check_packet(IPPROTO_TCP, a->vip, 80, a->vip, 40000, HF_TCP_ACK);
 	receive_packet(IPPROTO_TCP, a->vip, 80, a->own, 40000);
 	check_packet(IPPROTO_TCP, a->vip, 80, a->own, 40000, HF_TCP_ACK);
+}
+
+static void repeated_syn_gets_another_port(void **state)
+{
+	const struct addresses *a = families;
+	uint16_t port;
+
+	(void)state;
+	set_role(a, HF_ROLE_NONE);
+	send_packet(IPPROTO_TCP, a->vip, 40000, a->vip, 80, HF_TCP_SYN);
+	send_packet(IPPROTO_TCP, a->vip, 40000, a->vip, 80, HF_TCP_SYN);
+	port = sent_port();
+	assert_int_equal(receive_packet(IPPROTO_TCP, a->vip, 80, a->own, 40000), TC_ACT_UNSPEC);
+	receive_packet(IPPROTO_TCP, a->vip, 80, a->own, port);
+	check_packet(IPPROTO_TCP, a->vip, 80, a->vip, 40000, HF_TCP_ACK);
 }
 
 static void only_own_flows_reach_the_loopback_device(void **state)
@@ -324,6 +347,7 @@ int main(void)
 		TEST(all_stays_without_nodes),
 		TEST(connection_needs_no_entry),
 		TEST(two_clients_with_one_port_stay_apart),
+		TEST(repeated_syn_gets_another_port),
 		TEST(only_own_flows_reach_the_loopback_device),
 		TEST(error_reaches_the_client),
 	};

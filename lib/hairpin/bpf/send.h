@@ -106,10 +106,19 @@ HF_INLINE __be16 hf_next_port(__be16 port)
 HF_INLINE bool hf_choose_port(struct __sk_buff *skb, const struct hf_tuple *t,
 			      const struct hf_hairpin_flow *flow, struct hf_tuple *reply)
 {
-	const struct hf_hairpin_flow *former = hf_find_flow(t);
+	const struct hf_hairpin_flow *unanswered = bpf_map_lookup_elem(&hairpin_conns, t);
+	const struct hf_hairpin_flow *former =
+		unanswered ?: bpf_map_lookup_elem(&hairpin_recent, t);
 
-	if (former && former->action == flow->action)
+	if (former && former->action == flow->action) {
 		reply->destination_port = former->to.source_port;
+		/* A repeated SYN tries another backend. The node may have sent the first one back
+		 * here, to a server that only the NICs lead to. */
+		if (unanswered) {
+			bpf_map_delete_elem(&hairpin_conns, reply);
+			reply->destination_port = hf_next_port(reply->destination_port);
+		}
+	}
 
 	HF_UNROLL
 	for (int i = 0; i < HF_PORT_TRIES; i++) {

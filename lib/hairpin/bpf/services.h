@@ -45,7 +45,7 @@ struct hf_filter_match {
 	__u8 source, destination, protocol;
 };
 
-/* Looks at a frame's IP header, which Linux and all common drivers leave in the linear part. */
+/* If a driver has left the IP header outside the skb's linear part, the source matches. */
 HF_INLINE struct hf_filter_match hf_match_filter(struct __sk_buff *skb)
 {
 	void *l3 = (void *)(long)skb->data + ETH_HLEN, *end = (void *)(long)skb->data_end;
@@ -60,7 +60,7 @@ HF_INLINE struct hf_filter_match hf_match_filter(struct __sk_buff *skb)
 		return (struct hf_filter_match){ hf_filter_bits(ip6->saddr.s6_addr16[7]),
 						 hf_filter_bits(ip6->daddr.s6_addr16[7]),
 						 ip6->nexthdr };
-	return (struct hf_filter_match){ 0, 0, 0 };
+	return (struct hf_filter_match){ .source = l3 + sizeof(*ip6) > end ? HF_FILTER_VIP : 0 };
 }
 
 /* Returns the longest prefix of VIPs that has the address, and a length of at most `length`. */
