@@ -18,7 +18,7 @@ change_pool() {
 
 # Only the tables in the kernel know a service that drains, so its connections show whether lbnode takes them over.
 leave_service_draining() {
-    check "a service is added" apply_edit "/^services:/a\\    - {address: $VIP, port: 81, protocol: tcp, pool: $POOL}"
+    check "a service is added" apply_edit "/^pools:/i\\    - {address: $VIP, port: 81, protocol: tcp, pool: $POOL}"
     await_rest
     check "clients connect to it" tell_load open 81
     check "it is removed, and drains" apply_edit '/port: 81/d; $atimeouts: {drain: 3600}'
