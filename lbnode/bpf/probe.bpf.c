@@ -192,7 +192,8 @@ int holdfast_probe_in(struct __sk_buff *skb)
 	__builtin_memcpy(to.source, placeholder->address, sizeof(to.source));
 	to.destination_port = placeholder->port;
 	/* The entry outlives its probe, and a client may have the port now. */
-	if (hf_match_socket(skb, &to) < HF_CONNECTED_SOCKET)
+	if (hf_match_socket(skb, &h.tuple) >= HF_CONNECTED_SOCKET ||
+	    hf_match_socket(skb, &to) < HF_CONNECTED_SOCKET)
 		return TC_ACT_UNSPEC;
 	return hf_store_tuple(skb, &h, &to) ? TC_ACT_SHOT : TC_ACT_UNSPEC;
 }

@@ -105,6 +105,7 @@ static void probe(int family, uint8_t protocol, uint16_t port)
 	const int fd = sockets_connect(protocol, node, 40000, peer, 80);
 	struct frame sent, expected;
 	struct outer o;
+	int client;
 
 	frame_flow(&sent, protocol, node, 40000, peer, 80, HF_TCP_SYN, 11);
 	frame_flow(&expected, protocol, node, port, vip, 80, HF_TCP_SYN, 11);
@@ -119,7 +120,11 @@ static void probe(int family, uint8_t protocol, uint16_t port)
 	assert_int_equal(run(programs->progs.holdfast_probe_in, &sent, 0), (uint32_t)TC_ACT_UNSPEC);
 	check_bytes(out + sent.l3, &expected);
 
-	/* The port may now be a client's. */
+	/* The port may now be a client's, even while the probe's socket lingers. */
+	client = sockets_connect(protocol, node, port, vip, 80);
+	run(programs->progs.holdfast_probe_in, &sent, 0);
+	check_bytes(out + sent.l3, &sent);
+	close(client);
 	close(fd);
 	run(programs->progs.holdfast_probe_in, &sent, 0);
 	check_bytes(out + sent.l3, &sent);
