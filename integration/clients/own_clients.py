@@ -3,11 +3,13 @@
 serve NAME ADDRESS PORT...
     Answers each TCP line and datagram with its name, padded to the request's length.
 ask tcp|udp|sendto ADDRESS PORT SIZE FIRST-PORT
-    Opens 40 flows, and prints who has answered. Those by UDP have ports from FIRST-PORT on, so that all are new.
+    Opens 40 flows, and prints who has answered. Those by UDP have ports from FIRST-PORT on,
+    so that all are new.
 wait ADDRESS PORT
     Prints who answers a connection, and then how it ends.
 hold ADDRESS PORT...
-    Keeps flows of both protocols open. After each line of input, it prints whether all still have their server.
+    Keeps flows of both protocols open. After each line of input, it prints whether all still have
+    their server.
 """
 
 import contextlib
@@ -62,7 +64,8 @@ def serve(name, address, *ports):
 
 
 def open_socket(kind, address):
-    s = socket.socket(family_of(address), socket.SOCK_STREAM if kind == "tcp" else socket.SOCK_DGRAM)
+    socket_type = socket.SOCK_STREAM if kind == "tcp" else socket.SOCK_DGRAM
+    s = socket.socket(family_of(address), socket_type)
     s.settimeout(TIMEOUT_S)
     return s
 
@@ -86,8 +89,9 @@ def ask_once(kind, target, size, own_port):
 
 
 def ask(kind, address, port, size, first_port):
+    own_ports = range(int(first_port), int(first_port) + FLOWS)
     try:
-        print(*sorted({ask_once(kind, (address, int(port)), int(size), int(first_port) + n) for n in range(FLOWS)}))
+        print(*sorted({ask_once(kind, (address, int(port)), int(size), p) for p in own_ports}))
     except OSError as error:
         print(type(error).__name__)
 

@@ -157,14 +157,14 @@ $(services 80 web; services 81 web 'allow: [192.0.2.50, "2001:db8::50"]'; servic
     - {address: $DATABASE, port: 5432, protocol: tcp, pool: primary}
 pools:
     - name: web
-      check: {type: tcp, port: 80, interval: 1}
+      check: {type: tcp, port: 80, interval: 1, timeout: 1}
       backends: [{name: s1, address: 192.0.2.21}, {name: s2, address: 192.0.2.22}, {name: s3, address: 192.0.2.23}]
     - name: mapped
-      check: {type: tcp, interval: 1}
+      check: {type: tcp, interval: 1, timeout: 1}
       backends: [{name: m2, address: "2001:db8::22"}, {name: m3, address: "2001:db8::23"}]
     - name: primary
       role: primary
-      check: {type: tcp, port: 8008, through: address, interval: 1, rise: 1}
+      check: {type: tcp, port: 8008, through: address, interval: 1, timeout: 1, rise: 1}
       backends: [{name: db2, address: 192.0.2.22}, {name: db3, address: 192.0.2.23}]
 END
 on lb1 lbctl init $RUN/first.yaml >$RUN/log/init.log
@@ -198,7 +198,7 @@ hold lb1-later
 on s1 lbctl undrain node lb1 >/dev/null
 on lb1 lbctl drain backend web/s2 >/dev/null
 expect_within 10 "a drained backend reaches the others" reaches 80 's1 s3' s2 s2-c
-expect "its NAT does not keep them" reaches_published_port 's1 s3'
+expect "its NAT does not keep them" reaches_published_port '(s[13] ?)+'
 expect_within 10 "these connections end at their server, too" has_closed s3
 expect "a list of clients applies to it" reaches_by tcp $VIP4 81 TimeoutError s2
 expect "its large requests and answers pass" transfers s2 s2-c

@@ -28,7 +28,7 @@ static const struct addresses families[] = {
 	  "2001:db8::1", 1 },
 };
 
-#define EACH_FAMILY(a) for (const struct addresses *a = families; a < families + 2; a++)
+#define EACH_FAMILY(a) for (const struct addresses *(a) = families; (a) < families + 2; (a)++)
 
 static struct hairpin_bpf *programs;
 static struct frame out;
@@ -187,7 +187,7 @@ static void flow_leaves_from_own_address_and_gets_replies(void **state)
 {
 	(void)state;
 	EACH_FAMILY (a)
-		for (uint8_t p = IPPROTO_TCP; p <= IPPROTO_UDP; p += IPPROTO_UDP - IPPROTO_TCP) {
+		for (int p = IPPROTO_TCP; p <= IPPROTO_UDP; p += IPPROTO_UDP - IPPROTO_TCP) {
 			set_role(a, HF_ROLE_NONE);
 			assert_int_equal(send_packet(p, a->vip, 40000, a->vip, 80, HF_TCP_SYN),
 					 TC_ACT_REDIRECT);
