@@ -57,7 +57,7 @@ extern void bpf_ct_release(struct nf_conn *ct) __ksym __weak;
 HF_INLINE bool hf_is_translated(const struct nf_conn *ct, const struct hf_packet *p)
 {
 	return ct->status & IPS_DST_NAT ||
-	       !hf_is_same_address(ct->tuplehash[1].tuple.src.u3.all, p->destination);
+	       !hf_address_words_equal(ct->tuplehash[1].tuple.src.u3.all, p->destination);
 }
 
 /* Returns the conntrack entry of a client's packet if NAT translates it, or else NULL. The caller

@@ -216,7 +216,7 @@ HF_INLINE bool hf_is_for_vip(const struct hf_packet *inner, bool strict)
 HF_INLINE bool hf_carries_vip(const struct hf_packet *outer, const struct hf_packet *inner,
 			      bool strict)
 {
-	return !hf_is_same_address(inner->destination, outer->destination) &&
+	return !hf_address_words_equal(inner->destination, outer->destination) &&
 	       hf_is_for_vip(inner, strict);
 }
 

@@ -18,10 +18,6 @@
 #include "lbhost/bpf/fast_path.h"
 #include "lbhost/bpf/receive.h"
 
-#define HF_LOOPBACK_IFINDEX 1 /* the loopback device's ifindex in every namespace */
-#define HF_AF_INET	    2
-#define HF_AF_INET6	    10
-
 /* Values of skb->tc_index that show how far a GRO packet is on its detour through the loopback
  * device, where the kernel splits it into segments. They differ from the values that lbnode
  * uses. */
@@ -66,7 +62,7 @@ HF_INLINE bool hf_is_on_other_host(struct __sk_buff *skb, const struct hf_packet
 	result = bpf_fib_lookup(skb, &route, sizeof(route), 0);
 	if (result != BPF_FIB_LKUP_RET_SUCCESS && result != BPF_FIB_LKUP_RET_NO_NEIGH)
 		return result == BPF_FIB_LKUP_RET_UNSUPP_LWT;
-	return route.ifindex == skb->ifindex || !hf_is_same_address(route.ipv6_dst, server);
+	return route.ifindex == skb->ifindex || !hf_address_words_equal(route.ipv6_dst, server);
 }
 
 /* Whether NAT forwards the packet to another host. Not static, so that the verifier checks it

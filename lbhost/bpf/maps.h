@@ -82,9 +82,4 @@ HF_INLINE struct hf_host_address hf_host_address(const __u32 word[4], __u8 famil
 	return (struct hf_host_address){ family, { word[0], word[1], word[2], word[3] } };
 }
 
-HF_INLINE bool hf_is_same_address(const __u32 *a, const __u32 *b)
-{
-	return a[0] == b[0] && a[1] == b[1] && a[2] == b[2] && a[3] == b[3];
-}
-
 #endif

@@ -65,7 +65,7 @@ HF_INLINE const __be16 *hf_lookup_reply_port(const struct hf_packet *p)
 	const struct hf_udp_destination *destination = hf_growing_lookup(askers, &key);
 
 	return destination && destination->port &&
-			       hf_is_same_address(destination->vip.word, p->source)
+			       hf_address_words_equal(destination->vip.word, p->source)
 		       ? &destination->port
 		       : NULL;
 }

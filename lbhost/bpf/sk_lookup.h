@@ -21,8 +21,6 @@
 #include "lbhost/bpf/socket.h"
 #include "lib/packet/tuple.h"
 
-#define HF_AF_INET 2
-
 const volatile bool has_steered_services;
 const volatile bool tc_can_store_sockets;
 

@@ -43,7 +43,7 @@ HF_INLINE void hf_remember_udp_client(const struct hf_packet *p, bool is_for_vip
 	if (!is_for_vip && stored)
 		hf_growing_delete(askers, &key);
 	else if (is_for_vip && (!stored || stored->port != current.port ||
-				!hf_is_same_address(stored->vip.word, current.vip.word)))
+				!hf_address_words_equal(stored->vip.word, current.vip.word)))
 		hf_growing_update(askers, &key, &current);
 }
 

@@ -18,7 +18,6 @@
 #include "lib/packet/own_backend.h"
 
 #define ATTACH_BUDGET_MS 100
-#define LOOPBACK_IFINDEX 1
 
 /* Replies reach the host's sockets through the loopback device. Their source is a VIP, which may be
  * local or not. */
@@ -150,7 +149,7 @@ bool hf_hairpin_hooks_update(struct hf_hairpin_hooks *h, struct hf_nic_names nic
 	for (uint32_t i = 0; h->handle == HF_TC_HANDLE_NODE_HAIRPIN && i < nics.count; i++)
 		want_hook(&u, hf_netlink_get_ifindex(nics.name[i]), HF_HOOK_REPLIES);
 	want_hook(&u, hf_netlink_get_ifindex(HF_HOST_LINK), HF_HOOK_REPLIES);
-	want_hook(&u, LOOPBACK_IFINDEX, HF_HOOK_LOOPBACK);
+	want_hook(&u, HF_LOOPBACK_IFINDEX, HF_HOOK_LOOPBACK);
 	hf_container_links_visit(nics, want_container_hook, &u);
 	detach_unwanted(h);
 	return u.is_complete;

@@ -49,6 +49,11 @@
  * bytes, and some hardware adds a trailer; both are forwarded with the packet. */
 #define HF_PADDING_MAX 64
 
+/* The kernel's numbers, which BPF programs get from no header. */
+#define HF_AF_INET	    2
+#define HF_AF_INET6	    10
+#define HF_LOOPBACK_IFINDEX 1
+
 enum hf_parsed {
 	HF_PARSED_FLOW,	    /* TCP or UDP: every field of struct hf_packet is set */
 	HF_PARSED_OTHER,    /* IP with another protocol: addresses and protocol are set */
@@ -58,6 +63,11 @@ enum hf_parsed {
 	HF_PARSED_MALFORMED, /* lengths, IPv4 checksum or TCP flags are wrong: addresses are set */
 	HF_PARSED_NOT_IP,    /* nothing is set */
 };
+
+HF_INLINE bool hf_address_words_equal(const __u32 a[4], const __u32 b[4])
+{
+	return a[0] == b[0] && a[1] == b[1] && a[2] == b[2] && a[3] == b[3];
+}
 
 /* Whether the packet may belong to a flow. Packets of protocols other than TCP and UDP have the
  * ports 0. */

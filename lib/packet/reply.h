@@ -8,6 +8,7 @@
 #include "lib/packet/icmp.h"
 #include "lib/packet/l2.h"
 
+#define HF_IPV6_MTU_MIN	 1280
 #define HF_REPLY_TTL	 64
 #define HF_CSUM_DIFF_MAX 512 /* maximum bytes for one call of bpf_csum_diff() */
 

@@ -37,11 +37,6 @@ HF_INLINE __u32 hf_opaque_word(__u32 word)
 	return word;
 }
 
-HF_INLINE bool hf_is_equal_address(const __u32 *a, const __u32 *b)
-{
-	return !((a[0] ^ b[0]) | (a[1] ^ b[1]) | (a[2] ^ b[2]) | (a[3] ^ b[3]));
-}
-
 HF_INLINE void hf_tuple_reverse(struct hf_tuple *to, const struct hf_tuple *from)
 {
 	*to = *from;
@@ -133,7 +128,7 @@ HF_INLINE long hf_store_address(struct __sk_buff *skb, const struct hf_headers *
 	const __u32 *old = is_source ? h->tuple.source : h->tuple.destination;
 	const __u32 at = h->l3_offset;
 
-	if (hf_is_equal_address(old, new))
+	if (hf_address_words_equal(old, new))
 		return 0;
 	if (checksum.offset &&
 	    bpf_l4_csum_replace(skb, checksum.offset, 0,

@@ -6,6 +6,7 @@
 #define HF_LBNODE_BPF_CLUSTER_H
 
 #include "lbnode/bpf/maps/types.h"
+#include "lib/packet/parse.h"
 
 /* Hashes a peer's address. A simple unkeyed hash is enough, since the operator chooses the
  * addresses, not an attacker. */
@@ -18,11 +19,6 @@ HF_INLINE __u32 hf_peer_hash(const __u32 address[4])
 	h ^= h >> 32;
 	h *= 0xa54ff53a5f1d36f1ULL;
 	return h >> 52; /* log2(HF_PEER_CELLS) = 12 bits */
-}
-
-HF_INLINE bool hf_address_words_equal(const __u32 a[4], const __u32 b[4])
-{
-	return a[0] == b[0] && a[1] == b[1] && a[2] == b[2] && a[3] == b[3];
 }
 
 /* Whether a node of the cluster has the address, or had it in the last day. */

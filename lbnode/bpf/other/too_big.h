@@ -21,9 +21,8 @@
  * a packet. The sender then gets the ICMP error as well. */
 #define HF_LBNODE_LATE_MS 200
 
-#define HF_IPV6_MTU_MIN 1280
-#define HF_QUOTE4	548  /* bytes quoted: 576 minus the IPv4 and ICMP headers */
-#define HF_QUOTE6	1232 /* bytes quoted: 1,280 minus the IPv6 and ICMPv6 headers */
+#define HF_QUOTE4 548  /* bytes quoted: 576 minus the IPv4 and ICMP headers */
+#define HF_QUOTE6 1232 /* bytes quoted: 1,280 minus the IPv6 and ICMPv6 headers */
 
 struct hf_too_big4 {
 	struct iphdr ip;

@@ -39,7 +39,7 @@ int holdfast_bind4(struct bpf_sock_addr *ctx)
 {
 	struct hf_tuple t = { .destination = { ctx->user_ip4 }, .family = 4 };
 	const __u32 *source = hf_find_socket_source(ctx, &t);
-	struct sockaddr_in own = { .sin_family = HF_FAMILY_INET };
+	struct sockaddr_in own = { .sin_family = HF_AF_INET };
 
 	if (!source || ctx->sk->src_ip4)
 		return 1;
@@ -51,7 +51,7 @@ int holdfast_bind4(struct bpf_sock_addr *ctx)
 SEC("cgroup/connect6")
 int holdfast_bind6(struct bpf_sock_addr *ctx)
 {
-	struct sockaddr_in6 own = { .sin6_family = HF_FAMILY_INET6 };
+	struct sockaddr_in6 own = { .sin6_family = HF_AF_INET6 };
 	__u32 *word = own.sin6_addr.s6_addr32;
 	struct hf_tuple t = { .family = 6 };
 	const __u32 *source;

@@ -6,8 +6,7 @@
 #include "lib/hairpin/bpf/flows.h"
 #include "lib/packet/reply.h"
 
-#define HF_MTU_FLOOR   1280 /* that of IPv6 */
-#define HF_TUNNEL_ROOM 52   /* GUE over IPv6 */
+#define HF_TUNNEL_ROOM 52 /* GUE over IPv6 */
 
 /* An error's headers, and its quote. That has room for an IPv6 fragment header and the ports. */
 struct hf_short_error {
@@ -47,7 +46,7 @@ HF_SUBPROGRAM int hf_reply_too_big(struct __sk_buff *skb, const struct hf_header
 	    bpf_skb_load_bytes(skb, ETH_HLEN, e.quote, sizeof(e.quote)))
 		return TC_ACT_SHOT;
 	/* With room for the tunnel, the node need not send a second error. */
-	if (mtu >= HF_MTU_FLOOR + HF_TUNNEL_ROOM)
+	if (mtu >= HF_IPV6_MTU_MIN + HF_TUNNEL_ROOM)
 		mtu -= HF_TUNNEL_ROOM;
 	__builtin_memcpy(p.source, h->tuple.source, sizeof(p.source));
 	__builtin_memcpy(p.destination, h->tuple.destination, sizeof(p.destination));

@@ -10,9 +10,6 @@
 #include "lib/hairpin/bpf/services.h"
 #include "lib/packet/own_backend.h"
 
-#define HF_LOOPBACK_IFINDEX 1
-#define HF_FAMILY_INET	    2
-#define HF_FAMILY_INET6	    10
 /* The skb->tc_index of a packet that has been translated for this host's own server. */
 #define HF_TC_TRANSLATED 0x4870
 
@@ -100,7 +97,7 @@ HF_INLINE int hf_redirect_to_node(struct __sk_buff *skb, const struct hf_tuple *
 					   0)
 			       ? TC_ACT_SHOT
 			       : bpf_redirect(vip->ifindex, 0);
-	hop.nh_family = (vip->gateway_family ?: t->family) == 4 ? HF_FAMILY_INET : HF_FAMILY_INET6;
+	hop.nh_family = (vip->gateway_family ?: t->family) == 4 ? HF_AF_INET : HF_AF_INET6;
 	if (vip->gateway_family)
 		__builtin_memcpy(hop.ipv6_nh, vip->gateway, sizeof(hop.ipv6_nh));
 	else

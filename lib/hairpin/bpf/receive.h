@@ -11,7 +11,7 @@ HF_INLINE bool hf_is_hairpin_source(const __u32 *source, const __u32 *destinatio
 {
 	const struct hf_hairpin_vip *vip = hf_find_vip(destination, family);
 
-	return vip && hf_is_equal_address(vip->source, source);
+	return vip && hf_address_words_equal(vip->source, source);
 }
 
 /* Whether the host has a client that gets packets with this tuple. A connection that is not

@@ -34,7 +34,7 @@ HF_SUBPROGRAM bool hf_needs_hairpin(struct __sk_buff *skb, const struct hf_tuple
 	struct bpf_fib_lookup route = { .ifindex = skb->ifindex };
 	long result;
 
-	route.family = t->family == 4 ? HF_FAMILY_INET : HF_FAMILY_INET6;
+	route.family = t->family == 4 ? HF_AF_INET : HF_AF_INET6;
 	__builtin_memcpy(route.ipv6_src, t->source, sizeof(route.ipv6_src));
 	__builtin_memcpy(route.ipv6_dst, t->destination, sizeof(route.ipv6_dst));
 	result = bpf_fib_lookup(skb, &route, sizeof(route), 0);
@@ -87,13 +87,13 @@ HF_SUBPROGRAM bool hf_is_reply_free(struct __sk_buff *skb, const struct hf_tuple
 	if (!other)
 		other = bpf_map_lookup_elem(&hairpin_recent, reply);
 	if (other && other->to.destination_port == t->source_port &&
-	    hf_is_equal_address(other->to.destination, t->source))
+	    hf_address_words_equal(other->to.destination, t->source))
 		return true;
 	if (other && (is_open || hf_seconds() - other->used_at_s <= HF_UDP_IDLE_S))
 		return false;
 	/* The client's own socket is no obstacle. */
 	return (reply->destination_port == t->source_port &&
-		hf_is_equal_address(reply->destination, t->source)) ||
+		hf_address_words_equal(reply->destination, t->source)) ||
 	       hf_match_socket(skb, reply) < HF_CONNECTED_SOCKET;
 }
 
@@ -150,7 +150,7 @@ HF_SUBPROGRAM bool hf_store_flow(struct __sk_buff *skb, const struct hf_tuple *t
 	bpf_skb_load_bytes(skb, ETH_ALEN, back.macs, ETH_ALEN);
 	bpf_skb_load_bytes(skb, 0, back.macs + ETH_ALEN, ETH_ALEN);
 	is_translated = skb->ifindex != HF_LOOPBACK_IFINDEX || flow->to.ports != t->ports ||
-			!hf_is_equal_address(flow->to.source, t->source);
+			!hf_address_words_equal(flow->to.source, t->source);
 	map = t->protocol == IPPROTO_TCP && is_translated ? (void *)&hairpin_conns
 							  : &hairpin_recent;
 	bpf_map_update_elem(map, &reply, &back, BPF_ANY);
