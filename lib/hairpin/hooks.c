@@ -145,10 +145,12 @@ bool hf_hairpin_hooks_update(struct hf_hairpin_hooks *h, struct hf_nic_names nic
 		attach_socket_programs(h);
 	for (uint32_t i = 0; i < h->count; i++)
 		h->hook[i].is_wanted = false;
-	/* lbhost's own program on the NICs takes the replies, after it has removed tunnels. */
-	for (uint32_t i = 0; h->handle == HF_TC_HANDLE_NODE_HAIRPIN && i < nics.count; i++)
-		want_hook(&u, hf_netlink_get_ifindex(nics.name[i]), HF_HOOK_REPLIES);
-	want_hook(&u, hf_netlink_get_ifindex(HF_HOST_LINK), HF_HOOK_REPLIES);
+	/* lbhost's own program on these links takes the replies, after it has removed tunnels. */
+	if (h->handle == HF_TC_HANDLE_NODE_HAIRPIN) {
+		for (uint32_t i = 0; i < nics.count; i++)
+			want_hook(&u, hf_netlink_get_ifindex(nics.name[i]), HF_HOOK_REPLIES);
+		want_hook(&u, hf_netlink_get_ifindex(HF_HOST_LINK), HF_HOOK_REPLIES);
+	}
 	want_hook(&u, HF_LOOPBACK_IFINDEX, HF_HOOK_LOOPBACK);
 	hf_container_links_visit(nics, want_container_hook, &u);
 	detach_unwanted(h);
