@@ -41,6 +41,8 @@
 	"  - {address: 203.0.113.10, port: 443, protocol: udp, pool: quic}\n"                \
 	"  - {address: 203.0.113.11, port: 80, protocol: tcp, pool: gue}\n"                  \
 	"  - {address: 203.0.113.13, port: 80, protocol: tcp, pool: direct}\n"               \
+	"  - {address: 203.0.113.14, port: 80, protocol: tcp, pool: sticky}\n"               \
+	"  - {address: 203.0.113.14, port: 53, protocol: udp, pool: sticky}\n"               \
 	"  - {address: 203.0.113.12, port: all, protocol: tcp, pool: ipip}\n"                \
 	"  - {address: '2001:db8:cafe::10', port: 80, protocol: tcp, pool: ipip}\n" more     \
 	"pools:\n"                                                                           \
@@ -56,6 +58,9 @@
 	"  - name: direct\n"                                                                 \
 	"    encapsulation: none\n"                                                          \
 	"    backends: [{name: be3, address: 192.0.2.3}, {name: be4, address: 192.0.2.4}]\n" \
+	"  - name: sticky\n"                                                                 \
+	"    affinity: client\n"                                                             \
+	"    backends: [{name: be1, address: 192.0.2.1}, {name: be2, address: 192.0.2.2}]\n" \
 	"  - name: gue\n"                                                                    \
 	"    encapsulation: gue\n"                                                           \
 	"    backends: [{name: be1, address: 192.0.2.1}, {name: be2, address: 192.0.2.2}]\n"
@@ -69,6 +74,7 @@ static const char with_prefix[] =
 #define V6	   "2001:db8:c1::1"
 #define VIP4	   "203.0.113.10"
 #define GUE4	   "203.0.113.11"
+#define STICKY4	   "203.0.113.14"
 #define DIRECT4	   "203.0.113.13"
 #define VIP6	   "2001:db8:cafe::10"
 #define ALL_PORTS4 "203.0.113.12"
@@ -112,6 +118,11 @@ const struct bench_case bench_cases[] = {
 	{ "settled_512k", SETTLED, V4, VIP4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
 	{ "settled_4m", SETTLED, V4, VIP4, TCP, 80, 1 << 22, 0, NULL, 0, 0 },
 	{ "settled_syn_8m", SETTLED_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
+	{ "udp4_hit_512k", HIT, V4, VIP4, UDP, 53, 1 << 19, 0, NULL, 0, 0 },
+	{ "sticky_hit_512k", HIT, V4, STICKY4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
+	{ "sticky_udp_hit_512k", HIT, V4, STICKY4, UDP, 53, 1 << 19, 0, NULL, 0, 0 },
+	{ "sticky_settled_512k", SETTLED, V4, STICKY4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
+	{ "sticky_syn_8m", SETTLED_NEW, V4, STICKY4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
 	/* QUIC clients that have moved: their IDs, by the draft's vectors, name the backend. */
 	{ "udp_insert_8m", NEW, V4, VIP4, UDP, 53, 1 << 23, 0, NULL, 0, 0 },
 	{ "quic_clear_8m", NEW, V4, VIP4, UDP, 443, 1 << 23, 0, CLEAR_ID, 0, 0 },

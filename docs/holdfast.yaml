@@ -131,6 +131,7 @@ pools:
       affinity: client
       affinity_ipv4: 32
       affinity_ipv6: 64
+      affinity_timeout: 300
       backends:
           - {name: vpn1, address: 192.0.2.121}
           - {name: vpn2, address: 192.0.2.122}

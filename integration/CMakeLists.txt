@@ -49,7 +49,7 @@ add_dependencies(lab_programs lbnode syncd lbbgp lbhost lbctl responder flowload
 # others have the label "slow".
 set(gate services reload big_transfers all_start_anew gossip rehash node_death drain health lbctl_shows chaos
     chaos_of_homes gratuitous_arp_failover access_control dual_stack_seeds lab_users verified_changes closed_ports
-    own_clients)
+    own_clients sticky_clients)
 function(lab_test name)
     set(labels lab)
     if(NOT name IN_LIST gate)
@@ -80,7 +80,7 @@ set(standalone_scenarios
     dual_stack_seeds gossip_diagnostics gratuitous_arp_failover gro_vxlan_overlay idle_resets keepalived_active_standby
     keepalived_other_ports keepalived_replace_refused kernel_state_networkd lab_users large_datagrams lvs_directors
     new_node no_false_failover override_persistence own_clients rejoin_and_graceful_shutdown removed_udp_server
-    spare_backup startup_failures tc_hook unchecked_pool verified_changes veth_tc_fallback)
+    spare_backup startup_failures sticky_clients tc_hook unchecked_pool verified_changes veth_tc_fallback)
 foreach(scenario ${standalone_scenarios})
     lab_test(${scenario} ${here}/scenarios/${scenario}.sh)
 endforeach()

@@ -177,6 +177,7 @@ add_library(lbnode_flows_core STATIC
     flows/core/answer_rates.c
     flows/core/arbiter.c
     flows/core/arrivals.c
+    flows/core/client_records.c
     flows/core/flood.c
     flows/core/fragmenter.c
     flows/core/query_retries.c
@@ -193,7 +194,8 @@ target_link_libraries(lbnode_flows_core PUBLIC holdfast)
 # The flow table on the event loop.
 add_library(lbnode_flows STATIC
     flows/flows.c
-    flows/claims.c)
+    flows/claims.c
+    flows/clients.c)
 target_link_libraries(lbnode_flows PUBLIC lbnode_forwarding lbnode_sync)
 
 # Which slots need no pins, and the backends' connection lists. Without I/O.
@@ -269,6 +271,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/new_backends.c
     forwarding/spare_tables.c
     forwarding/pools_takeover.c
+    forwarding/pools_clients.c
     forwarding/pools_udp.c
     forwarding/queries.c
     forwarding/rerouting.c)

@@ -299,7 +299,7 @@ target_link_libraries(sim_figures PRIVATE sim)
 add_executable(sim_health sim/health.c)
 target_link_libraries(sim_health PRIVATE sim health_node)
 add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows/gossip.c sim/flows/kernel.c
-            sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
+            sim/flows/sticky.c sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
             sim/flows/boards.c sim/flows/conntrack.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c
             ${PROJECT_SOURCE_DIR}/lbhost/lists/nat_connections.c)
 target_link_libraries(flow_world PUBLIC sim frame lbnode_flows m -Wl,--wrap=hf_now)
@@ -454,6 +454,7 @@ hf_test(packet limit verdict)
 hf_test(packet lost verdict)
 hf_test(packet shared_end verdict)
 hf_test(packet quic verdict)
+hf_test(packet sticky verdict)
 hf_test(packet subflow verdict)
 hf_test(packet reject verdict lbnode_resets_core)
 hf_test(packet jumbo verdict)
@@ -532,7 +533,7 @@ set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEO
 # The same tests again, through the programs for tc. Those that are left out are about XDP itself.
 hf_test(unit bpf/objects xdp_harness)
 foreach(name claim closed_ports cookie direct filter flow forward fragment fragment_search hostile icmp jumbo last_chance limit paths
-             quic recent refused_claim reject second_chance services settled shared_end still_breaks subflow trace vip_probe fuzz
+             quic recent refused_claim reject second_chance services settled shared_end sticky still_breaks subflow trace vip_probe fuzz
              decapsulate host_bound host_cookie host_hot host_port host_table host_watch host_fuzz)
     if(name STREQUAL fuzz)
         add_test(NAME packet.tc.fuzz COMMAND nice $<TARGET_FILE:xdp_fuzz> 2 100000)

@@ -203,6 +203,7 @@ static void set_standings(struct harness *h, int64_t now)
 
 	for (uint32_t i = 0; i < h->config->pool_count; i++) {
 		ids[i] = i;
+		h->bpf->bss->client_tags[i] = hf_client_tag_of_pool(&h->config->pools[i]);
 		heirs[i] = (struct hf_pool_successor){ i, i };
 	}
 	MUST(hf_memberships_apply(h->memberships, h->plan, ids, h->backends, heirs,
@@ -216,7 +217,11 @@ static void set_standings(struct harness *h, int64_t now)
 		h->backends->info[id].has_per_pool_state = hf_memberships_has_state_other_than(
 			h->memberships, id, hf_backend_member_state(record));
 		for (; of; of = hf_memberships_next(h->memberships, of)) {
-			uint32_t member_state = hf_membership_dataplane_state(of);
+			uint32_t member_state = hf_membership_dataplane_entry(
+				of, h->bpf->bss->client_tags[of->pool]);
+
+			h->backends->info[id].has_per_pool_state |=
+				!!(member_state & HF_RELEASES_CLIENTS);
 
 			set(h, h->bpf->maps.standings, hf_member_state_key(of->pool, id),
 			    &member_state, sizeof(member_state));

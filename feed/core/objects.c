@@ -30,15 +30,6 @@ static const char *text_or_empty(const json_t *json)
 	return json_is_string(json) ? json_string_value(json) : "";
 }
 
-uint64_t hf_text_hash(const char *text)
-{
-	uint64_t hash = 0;
-
-	while (*text)
-		hash = hf_hash_mix64(hash + (uint8_t)*text++);
-	return hash;
-}
-
 /* Adds an address to the pair, unless the pair has one of its family. */
 static bool add_to_pair(const char *text, struct hf_address pair[2])
 {
@@ -145,6 +136,16 @@ static void read_sources(struct hf_k8s_service *s, const json_t *ranges)
 	s->source_count = json_array_size(ranges);
 }
 
+static uint32_t read_affinity(const json_t *service)
+{
+	const json_int_t seconds = json_integer_value(
+		AT(service, "spec", "sessionAffinityConfig", "clientIP", "timeoutSeconds"));
+
+	if (!IS(service, "ClientIP", "spec", "sessionAffinity"))
+		return 0;
+	return seconds > 0 && seconds <= HF_AFFINITY_MAX_S ? seconds : HF_AFFINITY_DEFAULT_S;
+}
+
 static int read_service(struct hf_objects *t, const json_t *json, void **record)
 {
 	const json_t *ports = AT(json, "spec", "ports"), *entry;
@@ -168,7 +169,7 @@ static int read_service(struct hf_objects *t, const json_t *json, void **record)
 	s->is_ours = *class_name ? strcmp(class_name, t->settings->class_name) == 0
 				 : t->settings->accepts_classless;
 	s->is_deleted = *TEXT(json, "metadata", "deletionTimestamp");
-	s->has_affinity = IS(json, "ClientIP", "spec", "sessionAffinity");
+	s->affinity_s = read_affinity(json);
 	if (IS(json, "Local", "spec", "externalTrafficPolicy"))
 		s->health_port =
 			(uint16_t)json_integer_value(AT(json, "spec", "healthCheckNodePort"));

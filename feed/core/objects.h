@@ -46,11 +46,16 @@ struct hf_address_use {
 	struct hf_address_use *next;
 };
 
+/* Kubernetes' default and limit for the timeout of session affinity, in seconds. */
+#define HF_AFFINITY_DEFAULT_S 10800
+#define HF_AFFINITY_MAX_S     86400
+
 /* A Service of type LoadBalancer. Their table is sorted by age, the oldest first. */
 struct hf_k8s_service {
 	struct hf_object object;
 	char name_space[64], name[64];
-	bool is_ours, is_deleted, has_affinity;
+	bool is_ours, is_deleted;
+	uint32_t affinity_s; /* how long an idle client keeps its pod; 0: no session affinity */
 	bool wants[2], is_ipv6_first, needs_both; /* the address families that the Service wants */
 	bool is_proxied;			  /* the status has an ipMode other than VIP */
 	const char *request_error; /* what is wrong with the address request; NULL: nothing */
@@ -153,7 +158,5 @@ void *hf_objects_find(const struct hf_objects *table, const char *key);
  * if the text has anything else. */
 bool hf_pair_parse(const char *text, struct hf_address pair[2]);
 bool hf_k8s_service_has_port(const struct hf_k8s_service *service, uint32_t port);
-/* Returns a hash that is the same on all machines, and 0 for "". */
-uint64_t hf_text_hash(const char *text);
 
 #endif

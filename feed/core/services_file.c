@@ -8,6 +8,7 @@
 #include "feed/core/allocate.h"
 #include "feed/core/quota.h"
 #include "feed/core/slices.h"
+#include "lib/base/mix.h"
 #include "lib/packet/base.h"
 
 #define KUBE_PROXY_PORT 10256
@@ -27,9 +28,8 @@ struct draft {
 	FILE *file;
 	json_t *services; /* collected here, and written after the pools */
 	uint32_t pool_count, backend_count, allowed_count;
-	/* Whether the shared pool for externalTrafficPolicy Cluster is written, by family and
-	 * affinity. */
-	bool has_shared[2][2];
+	/* The names of the written pools that Services with externalTrafficPolicy Cluster share. */
+	json_t *shared_pools;
 	bool has_failed;
 };
 
@@ -165,10 +165,12 @@ static void write_pool(struct draft *d, const struct hf_k8s_service *s, const ch
 		       const struct hf_feed_list *list)
 {
 	json_t *backends = json_array(), *each = json_deep_copy(d->view->settings->each_pool);
-	json_t *pool = json_pack("{ss so* ss* ss so* so}", "name", name, "table_size",
-				 s->health_port ? json_integer(LOCAL_SLOTS) : NULL, "affinity",
-				 s->has_affinity ? "client" : NULL, "passive", "off", "check",
-				 make_check(d->view->settings, s), "backends", backends);
+	json_t *pool =
+		json_pack("{ss so* ss* so* ss so* so}", "name", name, "table_size",
+			  s->health_port ? json_integer(LOCAL_SLOTS) : NULL, "affinity",
+			  s->affinity_s ? "client" : NULL, "affinity_timeout",
+			  s->affinity_s ? json_integer(s->affinity_s) : NULL, "passive", "off",
+			  "check", make_check(d->view->settings, s), "backends", backends);
 
 	for (uint32_t i = 0; pool && i < list->count; i++) {
 		const struct hf_feed_member *m = &list->member[i];
@@ -192,10 +194,12 @@ static void name_pool(const struct draft *d, const struct hf_k8s_service *s, int
 		      char name[HF_FORMAT_SIZE])
 {
 	const char *prefix = d->view->settings->prefix;
+	const bool has_own_timeout = s->affinity_s && s->affinity_s != HF_AFFINITY_DEFAULT_S;
 
 	hf_format(name, "%s%s%s", prefix ? prefix : "", prefix ? "." : "",
 		  s->health_port ? HF_FORMAT("%s.%s%s", s->name_space, s->name, f ? ".v6" : "")
-				 : HF_FORMAT("workers%s%s", s->has_affinity ? "-client" : "",
+				 : HF_FORMAT("workers%s%s%s", s->affinity_s ? "-client" : "",
+					     has_own_timeout ? HF_FORMAT("-%u", s->affinity_s) : "",
 					     f ? "-v6" : ""));
 	if (strlen(name) > HF_CONFIG_NAME_MAX)
 		snprintf(name + HF_CONFIG_NAME_MAX - 17, 18, "_%016llx",
@@ -210,7 +214,7 @@ static const char *add_pool(struct draft *d, struct hf_k8s_service *s, int f, co
 	struct hf_feed_list list = { .member = NULL };
 	const char *reason = NULL;
 
-	if (!s->health_port && d->has_shared[f][s->has_affinity])
+	if (!s->health_port && json_object_get(d->shared_pools, name))
 		return NULL;
 	list_backends(d, &list, s, f);
 	if (!list.count)
@@ -222,7 +226,8 @@ static const char *add_pool(struct draft *d, struct hf_k8s_service *s, int f, co
 		reason = TOO_LARGE;
 	else
 		write_pool(d, s, name, &list);
-	d->has_shared[f][s->has_affinity] |= !reason && !s->health_port;
+	if (!reason && !s->health_port)
+		d->has_failed |= json_object_set_new(d->shared_pools, name, json_true()) < 0;
 	hf_feed_list_clear(&list);
 	return reason;
 }
@@ -352,6 +357,7 @@ char *hf_services_file_text(struct hf_view *v)
 	if (!d.file)
 		return NULL;
 	d.services = json_array();
+	d.shared_pools = json_object();
 	fputs("{\"pools\": [", d.file);
 	add_services(&d);
 	fputs("\n], \"services\": [", d.file);
@@ -361,6 +367,7 @@ char *hf_services_file_text(struct hf_view *v)
 	}
 	fputs("\n]}\n", d.file);
 	json_decref(d.services);
+	json_decref(d.shared_pools);
 	d.has_failed |= ferror(d.file) != 0;
 	if (fclose(d.file) == 0 && !d.has_failed)
 		return text;

@@ -7,6 +7,7 @@
 
 #include "feed/core/allocate.h"
 #include "feed/core/unserved.h"
+#include "lib/base/mix.h"
 
 #define LEASE_SECONDS	5
 #define RENEW_MS	2000
@@ -21,10 +22,6 @@
 #define CONFLICT     409
 #define NOT_FOUND    404
 #define SERVER_ERROR 500
-
-#define AFFINITY_LIMIT                                                                            \
-	"when the set of workers that serve this Service changes, some clients' new connections " \
-	"go to another pod; open connections stay"
 
 #define NOW(w)	    format_now(w, (char[HF_FORMAT_SIZE]){ "" })
 #define PROMISED(s) format_promise(s, (char[HF_FORMAT_SIZE]){ "" })
@@ -225,8 +222,6 @@ static void warn_about(struct hf_writer *w, struct hf_k8s_service *s, const char
 		queue_event(w, new_event(w, s), "Warning", "AllocationFailed", reason);
 	if (*unserved)
 		queue_event(w, new_event(w, s), "Warning", "NotServed", unserved);
-	else if (s->has_affinity)
-		queue_event(w, new_event(w, s), "Warning", "AffinityLimited", AFFINITY_LIMIT);
 }
 
 /* Allocates addresses to Services that need them, and queues warnings for the others. Returns true

@@ -13,7 +13,7 @@ def backends: .nodes[].backends // [] | .[];
 def backend(name): backends | select(.name == name);
 # Of the backends that are meant, as all nodes say.
 def each_backend(meant; condition): all(.nodes[]; .backends) and
-    each(backends | select(meant); condition);
+    each(backends | select(.pool != "sticky") | select(meant); condition); # events leave that pool of chaos alone
 
 # syncd
 def member(name): .members[] | select(.name == name);

@@ -156,6 +156,19 @@ static uint64_t count_open_flows(const struct hf_cluster *c, const Holdfast__Bac
 	return is_listed ? listed : MAX(pins, listed);
 }
 
+static uint64_t count_sticky_clients(const struct hf_cluster *c,
+				     const Holdfast__BackendState *backend)
+{
+	uint64_t clients = 0;
+
+	HF_EACH_NODE (n, c) {
+		const Holdfast__BackendState *b = hf_backend_on_node(n, backend);
+
+		clients += b ? b->clients : 0;
+	}
+	return clients;
+}
+
 /* Sets `unmet` if the drained backend reports that it still gets new connections, or has not
  * reported yet. Unreachable nodes may be alive but cut off, and may still send it clients. */
 static void check_new_connections(struct wait_state *w, const struct hf_subject *s)
@@ -192,12 +205,18 @@ static void check_backend(struct wait_state *w, const struct hf_subject *s)
 {
 	static const enum hf_usable_state states[] = { HF_USABLE_UP, HF_USABLE_DRAINED,
 						       HF_USABLE_UP, HF_USABLE_DOWN };
-	uint64_t flows;
+	uint64_t flows, clients;
 
 	if (!is_backend_in_state(w, s, states[w->goal]) || w->goal != GOAL_DRAINED)
 		return;
 	flows = count_open_flows(w->status.cluster, s->backend);
-	if (flows)
+	clients = count_sticky_clients(w->status.cluster, s->backend);
+	if (clients)
+		hf_append_text(&w->unmet,
+			       "%s still has %lu sticky client%s, until its drain has lasted for "
+			       "the pool's affinity_timeout",
+			       s->name, (unsigned long)clients, clients == 1 ? "" : "s");
+	else if (flows)
 		hf_append_text(&w->unmet, "%s still has %lu flow%s", s->name, (unsigned long)flows,
 			       flows == 1 ? "" : "s");
 	else if (has_just_left(s->backend))

@@ -102,6 +102,18 @@ uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const c
 	return sum || is_complete ? sum : HF_FLOWS_UNKNOWN;
 }
 
+uint64_t hf_count_clients(const struct hf_comparison *c, const char *pool, const char *backend)
+{
+	uint64_t sum = 0;
+
+	HF_EACH_NODE (n, c->cluster)
+		HF_EACH (b, n->backends, backends)
+			if (strcmp(b->pool, pool) == 0 &&
+			    (!backend || strcmp(b->name, backend) == 0))
+				sum += b->clients;
+	return sum;
+}
+
 const struct hf_config_pool *hf_pool_by_name(const struct hf_config *config, const char *name)
 {
 	for (uint32_t p = 0; config && p < config->pool_count; p++)

@@ -43,6 +43,8 @@ const struct hf_config *hf_node_config(const struct hf_node *node);
 /* Counts the flows of a backend on all nodes, or of the whole pool if `backend` is NULL. If the
  * count is 0 but some node was not queried or has not answered, returns HF_FLOWS_UNKNOWN. */
 uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend);
+/* The same for sticky clients, on the nodes that have answered. */
+uint64_t hf_count_clients(const struct hf_comparison *c, const char *pool, const char *backend);
 
 /* Look up a pool by its name, or by a service. Return NULL if there is none. `config` may be
  * NULL. */

@@ -186,26 +186,94 @@ static bool has_stateless_service(const struct hf_config *config, const struct h
 	return false;
 }
 
+static const char *name_what_slots_place(const struct hf_config_pool *pool)
+{
+	if (!pool->client_ipv4_bits)
+		return "new flows";
+	return pool->affinity_timeout_ms ? "new clients" : "all clients";
+}
+
 static void diff_slots(const struct hf_comparison *c, const struct hf_running_pool *running,
 		       const struct hf_config_pool *pool)
 {
 	const double moved = moved_slots_percent(running, pool);
 	const uint64_t flows = moved > 0 ? hf_count_flows(c, running->name, NULL) : 0;
-	const bool is_stateless = has_stateless_service(c->next, pool);
+	const bool is_stateless =
+		!hf_config_client_timeout_ms(pool) && has_stateless_service(c->next, pool);
 
 	if (moved > 0)
 		hf_change_add(c->changes, "pool", is_stateless ? HF_FLOWS_UNKNOWN : 0,
-			      "~ %s: %.1f %% of its slots change, so that share of new flows gets "
-			      "another backend; its %sflows stay%s",
-			      pool->name, moved,
+			      "~ %s: %.1f %% of its slots change, so that share of %s gets another "
+			      "backend; its %sflows stay%s",
+			      pool->name, moved, name_what_slots_place(pool),
 			      flows == HF_FLOWS_UNKNOWN ? ""
 							: HF_FORMAT("%lu ", (unsigned long)flows),
 			      is_stateless ? ", except those of stateless services" : "");
 }
 
+/* Whether nodes still know the running pool's clients after the change. */
+static bool remembers_clients(const struct hf_comparison *c, const struct hf_running_pool *running,
+			      const struct hf_config_pool *pool)
+{
+	const struct hf_config_pool *old = hf_pool_by_name(c->old, running->name);
+
+	return hf_config_client_timeout_ms(pool) && strcmp(running->name, pool->name) == 0 &&
+	       (!old || (old->client_ipv4_bits == pool->client_ipv4_bits &&
+			 old->client_ipv6_bits == pool->client_ipv6_bits));
+}
+
+/* Counts the sticky clients whose backend the change removes or replaces, and in *drained those
+ * whose backend it drains. */
+static uint64_t count_released_clients(const struct hf_comparison *c,
+				       const struct hf_running_pool *running,
+				       const struct hf_config_pool *pool, uint64_t *drained)
+{
+	uint64_t released = 0;
+
+	for (uint32_t i = 0; i < running->count; i++) {
+		const Holdfast__BackendState *b = running->list[i];
+		const struct hf_config_backend *next = hf_running_pool_successor(running, pool, b);
+
+		if (next ? strcmp(b->address, HF_ADDRESS_STR(&next->address)) != 0 ||
+				    !is_same_tunnel(c, b, pool, name_tunnel(c, pool, next))
+			 : !hf_running_pool_rediscovers(running, pool, b))
+			released += hf_count_clients(c, b->pool, b->name);
+		else if (next && next->is_drained && !b->is_listed_as_drained)
+			*drained += hf_count_clients(c, b->pool, b->name);
+	}
+	return released;
+}
+
+/* Says how many sticky clients would move. `has_changed`: the pool has other changes. */
+static void diff_clients(const struct hf_comparison *c, const struct hf_running_pool *running,
+			 const struct hf_config_pool *pool, bool has_changed)
+{
+	const struct hf_config_pool *old = hf_pool_by_name(c->old, running->name);
+	const uint64_t all = hf_count_clients(c, running->name, NULL);
+	uint64_t released, drained = 0;
+
+	if (!all)
+		return;
+	if (!remembers_clients(c, running, pool)) {
+		hf_change_add(c->changes, "pool", 0,
+			      "~ %s: nodes forget its %lu sticky clients, so any of them may move",
+			      pool->name, (unsigned long)all);
+		return;
+	}
+	released = count_released_clients(c, running, pool, &drained);
+	if (has_changed || released || drained || (old && old->table_size != pool->table_size))
+		hf_change_add(c->changes, "pool", 0, "~ %s: %lu of its %lu sticky clients move%s",
+			      pool->name, (unsigned long)released, (unsigned long)all,
+			      drained ? HF_FORMAT(", and %lu more after %u s if they stay active",
+						  (unsigned long)drained,
+						  pool->affinity_timeout_ms / 1000)
+				      : "");
+}
+
 static void diff_pool(const struct hf_comparison *c, const struct hf_config_pool *pool)
 {
 	const struct hf_running_pool running = hf_running_pool_for_next(c, pool);
+	const uint32_t earlier_changes = c->changes->count;
 
 	if (strcmp(running.name, pool->name) != 0)
 		hf_change_add(c->changes, "pool", 0, "~ %s is renamed to %s", running.name,
@@ -214,6 +282,7 @@ static void diff_pool(const struct hf_comparison *c, const struct hf_config_pool
 		diff_backend(c, &running, pool, backend);
 	if (!pool->has_one_active && !hf_running_pool_gets_source(&running, pool))
 		diff_slots(c, &running, pool);
+	diff_clients(c, &running, pool, c->changes->count > earlier_changes);
 	free(running.list);
 }
 

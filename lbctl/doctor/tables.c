@@ -39,13 +39,13 @@ static uint32_t find_suitable_size(const struct hf_config_pool *pool)
 }
 
 /* Whether resizing the pool's Maglev table would disturb clients: a stateless service or client
- * affinity relies on the hash alone to keep their backend. */
+ * affinity without a timeout relies on the hash alone to keep their backend. */
 static bool do_clients_depend_on_table(const struct hf_config *config, uint32_t pool)
 {
 	HF_EACH_IN (service, config->services, config->service_count)
 		if (service->pool == pool && service->stateless)
 			return true;
-	return config->pools[pool].client_ipv4_bits;
+	return config->pools[pool].client_ipv4_bits && !config->pools[pool].affinity_timeout_ms;
 }
 
 static void report_pool(struct hf_findings *findings, const struct hf_config *config, uint32_t i,

@@ -163,6 +163,12 @@ static void find_full_table(struct hf_problems *problems, const struct hf_node *
 			       "Raise tables.flows in its configuration, then restart its lbnode.",
 			       "%.0f %% of the flow table is in use",
 			       100.0 * (double)f->pins / (double)f->pins_room);
+	else if (f->forgets_clients)
+		hf_problem_add(problems, HOLDFAST__PROBLEM__FLOW_TABLE_FULL, HF_FAULT, n,
+			       "Unless `lbctl clients` shows a flood, raise tables.flows in its "
+			       "configuration, then restart its lbnode.",
+			       "the flow table has no room for more sticky clients, so new ones "
+			       "may move when their pool changes");
 }
 
 /* Returns the severity of a setup problem that lbnode reports. Some are only doubts, because they

@@ -86,6 +86,7 @@ static const struct {
 	{ "BGP sessions", "sessions_established", "sessions", print_value },
 	{ "VIPs announced", "vips_announced", "vips", print_value },
 	{ "flows", "flows", "", print_value },
+	{ "clients", "sticky_clients", "", print_value },
 };
 
 /* Prints the subject's problems, except the one that was already printed as the reason for its

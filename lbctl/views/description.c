@@ -110,7 +110,7 @@ static void put_backend_views(struct description *d)
 {
 	const struct hf_cluster *c = d->status->cluster;
 	json_t *checks = json_array();
-	uint64_t flows = 0, next_try = 0;
+	uint64_t flows = 0, clients = 0, next_try = 0;
 
 	HF_EACH_NODE (n, c) {
 		const Holdfast__BackendState *b = hf_backend_on_node(n, d->subject->backend);
@@ -118,6 +118,7 @@ static void put_backend_views(struct description *d)
 		if (!b)
 			continue;
 		flows += b->pins;
+		clients += b->clients;
 		if (b->next_try_s && (!next_try || b->next_try_s < next_try))
 			next_try = b->next_try_s;
 		put_text(d, "finding", b->finding);
@@ -132,6 +133,7 @@ static void put_backend_views(struct description *d)
 	}
 	put_nonzero(d, "next_try_s", next_try);
 	put_field(d, "flows", json_integer((json_int_t)flows));
+	put_nonzero(d, "sticky_clients", clients);
 	put_field(d, "checks", checks);
 }
 

@@ -57,8 +57,30 @@ static bool is_verdict(const Holdfast__Explanation *e, enum xdp_action action)
 	return strcmp(e->verdict, hf_xdp_action_name(action)) == 0;
 }
 
+/* Whether the node would first ask other nodes for the backend of the sticky client. */
+static bool queries_client(const Holdfast__Explanation *e)
+{
+	HF_EACH (counter, e, counters)
+		if (strcmp(counter->name, "clients_held") == 0)
+			return true;
+	return false;
+}
+
+/* Returns the backend that such a node would then use. */
+static const char *find_client_backend(const struct hf_packet_paths *paths,
+				       const Holdfast__Explanation *querying)
+{
+	HF_EACH_IN (path, paths->list, paths->count) {
+		const Holdfast__Explanation *e = path->steps[0].explanation;
+
+		if (e && e->client_backend[0] && !e->is_client_released)
+			return e->client_backend;
+	}
+	return querying->choice;
+}
+
 /* Prints where this node sends the packet, or why it drops it. */
-static void print_destination(const struct hf_step *step)
+static void print_destination(const struct hf_packet_paths *paths, const struct hf_step *step)
 {
 	const Holdfast__Explanation *e = step->explanation;
 	const char *reason = "";
@@ -70,6 +92,9 @@ static void print_destination(const struct hf_step *step)
 		printf("? (%s)", step->error);
 	else if (is_verdict(e, XDP_ABORTED))
 		printf("DROPPED (the program aborted)");
+	else if (queries_client(e))
+		printf("%s (after asking other nodes for the client)",
+		       find_client_backend(paths, e));
 	else if (is_verdict(e, XDP_DROP))
 		printf("DROPPED (%s)", reason);
 	else if (is_verdict(e, XDP_PASS))
@@ -80,15 +105,31 @@ static void print_destination(const struct hf_step *step)
 		printf("%s", HF_BYTES_TEXT(&e->to, 0, ""));
 }
 
-static void show_path(const struct hf_packet_path *path)
+static void show_path(const struct hf_packet_paths *paths, const struct hf_packet_path *path)
 {
 	printf("  client");
 	for (uint32_t i = 0; i < path->count; i++)
 		printf(" %s %s%s%s", i ? "==second chance==>" : "-->", hf_colour(HF_COLOUR_BOLD),
 		       path->steps[i].node->name, hf_colour(HF_COLOUR_PLAIN));
 	printf(" --> ");
-	print_destination(&path->steps[path->count - 1]);
+	print_destination(paths, &path->steps[path->count - 1]);
 	printf("\n");
+}
+
+static void show_client(const Holdfast__Explanation *e)
+{
+	if (!e->affinity_timeout_s)
+		return;
+	if (!e->client_backend[0])
+		printf("  the pool has sticky clients, but this one is not known here\n");
+	else if (e->is_client_released)
+		printf("  the client was on %s, which has released it; its next flow goes by the "
+		       "choice\n",
+		       e->client_backend);
+	else
+		printf("  the client is sticky: it stays on %s while that serves, until it has "
+		       "been idle, or that backend drained, for %u s\n",
+		       e->client_backend, e->affinity_timeout_s);
 }
 
 static void show_service(const Holdfast__Explanation *e, bool has_id)
@@ -110,13 +151,15 @@ static void show_service(const Holdfast__Explanation *e, bool has_id)
 	if (e->slot_state[0])
 		printf("  the slot's state: %s; connections without a pin are at %s\n",
 		       e->slot_state, e->home);
+	show_client(e);
 	if (e->stateless)
-		printf("  the service is stateless: its packets go by the choice, and are not "
-		       "pinned\n");
+		printf("  the service is stateless: its packets go by the %s, and are not pinned\n",
+		       e->affinity_timeout_s ? "client" : "choice");
 	else if (e->pin[0])
 		printf("  the flow is pinned here, to %s (%s)\n", e->pin, e->pin_state);
 	else
-		printf("  the flow %s here\n", e->slot_state[0] ? "has no pin" : "is not known");
+		printf("  the flow %s here%s\n", e->slot_state[0] ? "has no pin" : "is not known",
+		       e->is_taken_as_new ? ", so this is for a new connection" : "");
 	if (e->named[0])
 		printf("  its connection ID names %s%s\n", e->named,
 		       e->pin[0] && strcmp(e->pin, e->named) != 0 ? ", but the pin counts" : "");
@@ -124,7 +167,7 @@ static void show_service(const Holdfast__Explanation *e, bool has_id)
 		printf("  its connection ID names no backend that may have it (lbctl quic)\n");
 }
 
-static void show_verdict(const struct hf_step *step)
+static void show_verdict(const struct hf_packet_paths *paths, const struct hf_step *step)
 {
 	const Holdfast__Explanation *e = step->explanation;
 
@@ -132,7 +175,7 @@ static void show_verdict(const struct hf_step *step)
 	if (step->next_node)
 		printf("node %s", step->next_node->name);
 	else
-		print_destination(step);
+		print_destination(paths, step);
 	if (e->next_hop[0])
 		printf(", by %s to %s", e->device[0] ? e->device : "?", e->next_hop);
 	printf("\n");
@@ -165,7 +208,7 @@ static void show_step(const struct hf_packet_paths *paths, const struct hf_step 
 		if (strcmp(counter->name, "forwarded") != 0)
 			printf("  %s%s: %s%s\n", hf_colour(HF_COLOUR_FAINT), counter->name,
 			       counter->text, hf_colour(HF_COLOUR_PLAIN));
-	show_verdict(step);
+	show_verdict(paths, step);
 }
 
 static bool is_same_step(const struct hf_cluster *c, const struct hf_step *a,
@@ -191,7 +234,7 @@ static bool is_shown(const struct hf_packet_paths *paths, uint32_t path_index,
 void hf_packet_paths_show(const struct hf_packet_paths *paths)
 {
 	for (uint32_t i = 0; i < paths->count; i++)
-		show_path(&paths->list[i]);
+		show_path(paths, &paths->list[i]);
 	for (uint32_t i = 0; i < paths->count; i++)
 		show_step(paths, &paths->list[i].steps[0], false);
 	for (uint32_t i = 0; i < paths->count; i++)

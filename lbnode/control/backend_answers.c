@@ -22,6 +22,7 @@
 #include "lbnode/dataplane/dataplane.h"
 #include "lbnode/flows/flows.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pools_clients.h"
 #include "lbnode/health/core/active.h"
 #include "lbnode/health/core/factor_kv.h"
 #include "lbnode/health/core/fallback.h"
@@ -316,6 +317,8 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	to->answers_arp = backend->member.encapsulation == HF_CONFIG_DIRECT &&
 			  deps->direct_monitor->backend[id].vip_reply_rounds_left;
 	fill_traffic(deps, id, to);
+	to->clients =
+		hf_pools_client_share(hf_forwarding_pools(deps->forwarding), pool->config, id);
 	/* `why_pins` says why the backend's new TCP flows need flow table entries. */
 	if (backend->member.encapsulation == HF_CONFIG_DIRECT)
 		to->why_pins = "its encapsulation is none";

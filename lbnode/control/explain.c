@@ -19,6 +19,7 @@
 #include <string.h>
 
 #include "lbnode/announce/core/l2_election.h"
+#include "lbnode/bpf/maps/client_pin.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/control/display_names.h"
 #include "lbnode/control/explain_frame.h"
@@ -26,6 +27,7 @@
 #include "lbnode/dataplane/counter_info.h"
 #include "lbnode/flows/core/sharing.h"
 #include "lbnode/forwarding/forwarding.h"
+#include "lbnode/forwarding/pools_clients.h"
 #include "lbnode/lbnode.h"
 #include "lbnode/network/interfaces.h"
 #include "lbnode/plan/planner.h"
@@ -45,7 +47,8 @@ struct explain_job {
 	char error[256], service[HF_ADDRESS_TEXT + 24], choice[HF_BACKEND_NAME_SIZE],
 		previous[HF_BACKEND_NAME_SIZE], pin[HF_BACKEND_NAME_SIZE],
 		backend[HF_BACKEND_NAME_SIZE], server_id_backend[HF_BACKEND_NAME_SIZE],
-		home[HF_BACKEND_NAME_SIZE], device[IF_NAMESIZE], next_hop[18];
+		home[HF_BACKEND_NAME_SIZE], client_backend[HF_BACKEND_NAME_SIZE],
+		device[IF_NAMESIZE], next_hop[18];
 	uint8_t destination[16];
 	uint8_t owners[HF_CANDIDATES_MAX][16];
 	ProtobufCBinaryData owner_list[HF_CANDIDATES_MAX];
@@ -110,6 +113,23 @@ static void explain_pin(struct explain_job *job, const struct hf_sharing *sharin
 	job->run.pin = pin;
 	job->reply.pin = backend_name(job, hf_pin_backend(pin), job->pin);
 	job->reply.pin_state = (char *)hf_pin_state_names[hf_pin_state(pin)];
+}
+
+/* Likewise for the pin of a sticky client. */
+static void explain_client(struct explain_job *job, const struct hf_sharing *sharing, uint16_t pool,
+			   uint32_t slot_hash)
+{
+	const struct hf_pools *pools = hf_forwarding_pools(job->deps->forwarding);
+	uint16_t backend;
+
+	job->reply.affinity_timeout_s = hf_pools_client_timeout(pools, pool).ms / 1000;
+	if (!job->reply.affinity_timeout_s)
+		return;
+	job->run.client_key = hf_client_key(slot_hash, hf_pools_client_tag(pools, pool));
+	job->run.client_pin = hf_sharing_lookup_pin(sharing, job->run.client_key);
+	backend = hf_pin_backend(job->run.client_pin);
+	job->reply.client_backend = backend_name(job, backend, job->client_backend);
+	job->reply.is_client_released = backend && !hf_pools_keeps_clients(pools, pool, backend);
 }
 
 /* Fills in the addresses of the nodes that may have a copy of the flow's pin, in the order in which
@@ -287,6 +307,7 @@ static void explain_flow(struct explain_job *job, const struct hf_key_ring *keys
 				    .source_port = htons(request->source_port),
 				    .destination_port = htons(request->destination_port) };
 	struct hf_sip_key flow_key;
+	uint32_t slot_hash;
 
 	memcpy(packet.source, request->source.data, request->source.len);
 	memcpy(packet.destination, request->destination.data, request->destination.len);
@@ -299,10 +320,12 @@ static void explain_flow(struct explain_job *job, const struct hf_key_ring *keys
 	explain_filter(job, service, &packet);
 	/* With client affinity, a prefix of the client's address selects the slot, instead of the
 	 * flow's hash. */
-	explain_slot(job, service,
-		     service->client_bits ? hf_slot_hash(hf_client_affinity_hash(
-						    packet.source, service->client_bits, flow_key))
-					  : hf_slot_hash(job->reply.digest));
+	slot_hash = hf_slot_hash(
+		service->client_bits
+			? hf_client_affinity_hash(packet.source, service->client_bits, flow_key)
+			: job->reply.digest);
+	explain_slot(job, service, slot_hash);
+	explain_client(job, sharing, service->pool, slot_hash);
 	explain_pin(job, sharing, job->reply.digest);
 	explain_owners(job, job->reply.digest);
 	/* A QUIC connection ID may contain a server ID, which names the backend. */
@@ -342,6 +365,19 @@ static void fill_frame(struct explain_job *job, const Holdfast__ExplainAsk *requ
 	memcpy(job->run.frame, request->frame.data, job->run.length);
 }
 
+/* Without a pin, a later packet of a sticky client's connection may go to its slot's home first,
+ * which says nothing about the client. So such a connection is explained as a new one. */
+static void open_if_sticky(struct explain_job *job, const Holdfast__ExplainAsk *request)
+{
+	Holdfast__ExplainAsk opening = *request;
+
+	if (!job->reply.affinity_timeout_s || job->run.pin || request->protocol != IPPROTO_TCP ||
+	    request->syn || request->echo || request->frame.len)
+		return;
+	opening.syn = job->reply.is_taken_as_new = true;
+	fill_frame(job, &opening);
+}
+
 /* Starts the test run; on_test_run_done() sends the reply. Errors are replied at once. Returns
  * false if out of memory. */
 bool hf_answer_explain(const struct hf_explain_deps *deps, struct hf_explainer *explainer,
@@ -362,6 +398,7 @@ bool hf_answer_explain(const struct hf_explain_deps *deps, struct hf_explainer *
 			 "not a packet that a service could receive, or too long");
 	} else {
 		explain_flow(job, deps->lbnode->keys, deps->sharing, request);
+		open_if_sticky(job, request);
 		err = hf_explainer_run(explainer, &job->run, on_test_run_done, job);
 		if (!err)
 			return true;

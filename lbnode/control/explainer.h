@@ -23,6 +23,7 @@ struct hf_test_run {
 	uint32_t ifindex;   /* the interface on which the packet arrives */
 	uint64_t flow_hash; /* hash of the packet's flow */
 	uint64_t pin;	    /* the flow's pin (flow table entry) in the live data plane; 0: none */
+	uint64_t client_key, client_pin; /* the same for its sticky client */
 	/* Output: */
 	/* 0, or a negative errno if the run has failed; the other outputs are then invalid. */
 	int err;

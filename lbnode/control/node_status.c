@@ -548,6 +548,7 @@ bool hf_answer_node_status(const struct hf_node_status_deps *deps, struct hf_con
 	fill_state(deps, &body);
 	fill_interfaces(deps->interfaces, &body);
 	fill_counters(deps->dataplane, &deps->flows->sweeper.last, &body);
+	body.forgets_clients = hf_flows_forgets_clients(deps->flows);
 	fill_l2_addrs(deps, &body);
 	fill_flood(&deps->flows->flood, &body);
 	body.longest_too_big = hf_oversize_persistent_length(&deps->interfaces->oversize, hf_now());

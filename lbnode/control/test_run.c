@@ -4,8 +4,8 @@
  * program on a packet with BPF_PROG_TEST_RUN, so nothing is sent. The copy shares the live
  * program's read-only maps, and has its own instance of each map that it writes.
  *
- * The copy's flow table has the minimum size, and gets only the pin (flow table entry) of the
- * packet's own flow. So the result does not reflect a full flow table or rate limits.
+ * The copy's flow table has the minimum size, and gets only the pins (flow table entries) of the
+ * packet's own flow and client. So the result does not reflect a full flow table or rate limits.
  */
 #include <bpf/bpf.h>
 #include <bpf/libbpf.h>
@@ -62,16 +62,16 @@ static int share_maps(const char *instance, struct lb_bpf *bpf)
 /* Puts the flow's pin into the copy's flow table. A flow has two possible buckets: the pin goes
  * into the primary one, and all else in both is cleared, since earlier runs may have left pins
  * there. */
-static int put_pin(struct lb_bpf *bpf, const struct hf_test_run *run)
+static int put_pin(struct lb_bpf *bpf, uint64_t flow_hash, uint64_t pin)
 {
-	uint32_t primary = hf_primary_bucket(run->flow_hash, BUCKETS);
+	uint32_t primary = hf_primary_bucket(flow_hash, BUCKETS);
 	uint32_t alternate =
-		hf_alternate_bucket(primary, hf_pin_tag(hf_pin(run->flow_hash, 0, HF_PIN_NONE)));
+		hf_alternate_bucket(primary, hf_pin_tag(hf_pin(flow_hash, 0, HF_PIN_NONE)));
 	struct hf_bucket bucket = { { 0 } };
 	int err = bpf_map__update_elem(bpf->maps.flows, &alternate, sizeof(alternate), &bucket,
 				       sizeof(bucket), BPF_ANY);
 
-	bucket.pin[0] = run->pin & ~HF_PIN_IN_ALTERNATE;
+	bucket.pin[0] = pin & ~HF_PIN_IN_ALTERNATE;
 	return err ? err
 		   : bpf_map__update_elem(bpf->maps.flows, &primary, sizeof(primary), &bucket,
 					  sizeof(bucket), BPF_ANY);
@@ -134,7 +134,8 @@ void hf_test_run_serve(const char *instance, const struct lb_bpf *live, int sock
 	       recv(socket, &run, sizeof(run), 0) == (ssize_t)sizeof(run)) {
 		run.err = err;
 		if (!err)
-			run.err = put_pin(bpf, &run);
+			run.err = put_pin(bpf, run.client_key, run.client_pin)
+					  ?: put_pin(bpf, run.flow_hash, run.pin);
 		if (!run.err) {
 			copy_variables(bpf, live);
 			run_once(bpf, &run);

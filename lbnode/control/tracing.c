@@ -151,6 +151,7 @@ static enum hf_packet_fate find_fate(enum hf_counter counter)
 	case HF_COUNT_REJECTED:
 		return HF_PACKET_ANSWERED;
 	case HF_COUNT_FRAGMENTS_HELD:
+	case HF_COUNT_CLIENTS_HELD:
 	case HF_COUNT_FRAGMENTED:
 		return HF_PACKET_HELD;
 	case HF_COUNT_CLAIMS:

@@ -128,6 +128,7 @@ static int map_shared_state(struct hf_dataplane *dp)
 	dp->wanted_reports = dp->bpf->bss->wanted_reports;
 	dp->has_failed_over = dp->bpf->bss->has_failed_over;
 	dp->do_tables_differ = dp->bpf->bss->do_tables_differ;
+	dp->client_tags = dp->bpf->bss->client_tags;
 	dp->ever_visible_services = dp->bpf->bss->ever_visible_services;
 	return dp->flows && dp->export_states && dp->sharing_counters ? 0 : -ENOMEM;
 }
@@ -445,7 +446,7 @@ int hf_dataplane_set_backend(struct hf_dataplane *dp, uint16_t id, const struct 
 }
 
 int hf_dataplane_set_member_state(struct hf_dataplane *dp, uint16_t pool, uint16_t backend,
-				  enum hf_pool_member_state member_state)
+				  uint32_t member_state)
 {
 	const __u32 key = hf_member_state_key(pool, backend), value = member_state;
 	const int err = hf_growing_map_put(&dp->member_states, &key, &value);

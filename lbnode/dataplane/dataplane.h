@@ -64,7 +64,7 @@ struct hf_dataplane {
 	struct hf_pin_ranges *pin_ranges;
 	struct hf_unreconciled_backends *unreconciled_backends;
 	struct hf_returning_backends *returning_backends;
-	uint32_t *ever_visible_services;
+	uint32_t *ever_visible_services, *client_tags;
 	bool *has_filter, *has_failed_over, *do_tables_differ;
 	uint8_t *wanted_reports;
 	/* Copied from struct hf_dataplane_settings. */
@@ -143,7 +143,7 @@ int hf_dataplane_set_backend(struct hf_dataplane *dataplane, uint16_t id,
 /* Sets a backend's state in one pool. This is needed only for a backend with `has_per_pool_state`,
  * whose state differs between its pools. */
 int hf_dataplane_set_member_state(struct hf_dataplane *dataplane, uint16_t pool, uint16_t backend,
-				  enum hf_pool_member_state member_state);
+				  uint32_t member_state);
 /* Removes the per-pool states for which is_stale() returns true. */
 void hf_dataplane_prune_member_states(struct hf_dataplane *dataplane,
 				      bool (*is_stale)(void *context, uint16_t pool,

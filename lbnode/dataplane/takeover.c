@@ -265,7 +265,7 @@ static void read_member_states(int map, hf_member_state_callback callback, void 
 	for (; !err; err = bpf_map_get_next_key(map, &key, &key))
 		if ((__u16)key != HF_NO_BACKEND &&
 		    bpf_map_lookup_elem(map, &key, &member_state) == 0)
-			callback(context, key >> 16, key, member_state);
+			callback(context, key >> 16, key, member_state & ~HF_RELEASES_CLIENTS);
 }
 
 /* Reads the map `standings`, which has the state of a backend in each of its pools. */

@@ -14,10 +14,13 @@
 
 #include <string.h>
 
+#include "lbnode/bpf/maps/client_pin.h"
 #include "lbnode/dataplane/dataplane.h"
+#include "lbnode/flows/clients.h"
 #include "lbnode/flows/core/fragmenter.h"
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_clients.h"
 #include "lbnode/homes/core/list_import.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/sync/sync_client.h"
@@ -89,16 +92,29 @@ static bool is_record_refuted(void *context, uint64_t flow_hash, uint16_t pinned
 /* Queries about unknown flows, and requests to export a pin. The size of a message from the data
  * plane shows its type. */
 
+static void on_query(struct hf_flows *f, const struct hf_flow_query *query)
+{
+	if (query->is_client && !f->sync->status.connected)
+		hf_clients_on_unknown(f, query, false);
+	else
+		hf_sync_client_query(f->sync, query);
+}
+
+/* Other nodes need this pin at once. */
+static void on_urgent_export(struct hf_flows *f, const struct hf_urgent_export *request)
+{
+	hf_clients_confirm(f, request->flow_hash);
+	hf_sharing_export_now(&f->sharing, request->flow_hash, hf_now());
+}
+
 static void on_ring_message(void *context, const void *message, size_t size)
 {
 	struct hf_flows *f = context;
 
 	if (size == sizeof(struct hf_flow_query))
-		hf_sync_client_query(f->sync, message);
-	else if (size == sizeof(struct hf_urgent_export)) /* other nodes need this pin at once */
-		hf_sharing_export_now(&f->sharing,
-				      ((const struct hf_urgent_export *)message)->flow_hash,
-				      hf_now());
+		on_query(f, message);
+	else if (size == sizeof(struct hf_urgent_export))
+		on_urgent_export(f, message);
 	else if (size == sizeof(struct hf_early_export))
 		hf_sharing_queue_early_export(&f->sharing,
 					      ((const struct hf_early_export *)message)->flow_hash,
@@ -123,12 +139,13 @@ static bool may_be_on_other_node(const struct hf_flows *f, const struct hf_flow_
 }
 
 /* Returns the backend for a tentative pin of a UDP flow that no owner knows, or HF_NO_BACKEND to
- * create none now. */
+ * create none now. The flow of a sticky client is where that client is. */
 static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query *q,
 				  bool have_all_replied)
 {
 	const struct hf_pools *pools = f->pools;
 	const bool may_be_on_peer = may_be_on_other_node(f, q);
+	const uint32_t tag = hf_pools_client_tag(pools, q->pool);
 
 	/* A draining service accepts no new flow. */
 	if (q->service >= HF_MAX_SERVICES)
@@ -142,7 +159,9 @@ static uint16_t guess_udp_backend(struct hf_flows *f, const struct hf_flow_query
 	if ((have_all_replied && !may_be_on_peer && !q->attempts &&
 	     hf_pools_is_slot_stable(pools, q, hf_now())) ||
 	    hf_retries_on_unknown(&f->retries, q, may_be_on_peer, have_all_replied, hf_now()))
-		return hf_pools_guess_backend(pools, q);
+		return tag ? hf_pin_backend(hf_sharing_lookup_pin(&f->sharing,
+								  hf_client_key(q->slot_hash, tag)))
+			   : hf_pools_guess_backend(pools, q);
 	return HF_NO_BACKEND;
 }
 
@@ -174,6 +193,10 @@ void hf_flows_on_unknown(struct hf_flows *f, const struct hf_flow_query *q, bool
 {
 	uint16_t backend = HF_NO_BACKEND;
 
+	if (q->is_client) {
+		hf_clients_on_unknown(f, q, have_all_replied);
+		return;
+	}
 	/* If nodes have different Maglev tables for the pool, the flow may have begun on another
 	 * backend, too recently for any owner to know. */
 	if (f->sync->status.can_compare_pools && hf_pools_differ(f->pools, q->pool))
@@ -199,34 +222,35 @@ static void on_queries_readable(uv_poll_t *poll, int status, int events)
 	hf_sync_client_flush(f->sync);
 }
 
-/* Queues a fragment that has arrived before its datagram's first one. If the queue is full, the
- * fragment goes back to the data plane at once. */
+/* Whether a queued packet can be forwarded now. For a fragment, `key` identifies its datagram,
+ * whose first fragment must have passed. For an MPTCP subflow or a sticky client, `key` must have a
+ * pin with a backend. The two kinds of keys never collide. */
+static bool is_destination_known(void *context, uint64_t key)
+{
+	struct hf_flows *f = context;
 
+	return hf_pin_backend(hf_sharing_lookup_pin(&f->sharing, key)) ||
+	       hf_dataplane_has_datagram(f->dataplane, key);
+}
+
+/* Gives a packet back to the data plane. One whose client is still unknown is dropped instead,
+ * since it would be held again. */
+static void reinject_fragment(void *context, const struct hf_held_packet *fragment)
+{
+	struct hf_flows *f = context;
+
+	if (!fragment->awaits_client || is_destination_known(f, fragment->datagram_key))
+		hf_dataplane_reinject(f->dataplane, fragment);
+}
+
+/* Queues a packet that the data plane has held, or gives it back at once if the queue is full. */
 static void queue_fragment(void *context, const struct hf_held_packet *fragment)
 {
 	struct hf_flows *f = context;
 
 	if (!hf_fragment_queue_add(&f->fragment_queue, fragment,
 				   HF_MS(uv_now(f->fragment_timer.loop))))
-		hf_dataplane_reinject(f->dataplane, fragment);
-}
-
-/* Whether a queued packet can be forwarded now. For a fragment, `key` identifies its datagram,
- * whose first fragment must have passed. For an MPTCP subflow, `key` is its connection's flow hash,
- * which must have a pin. The two kinds of keys never collide. */
-static bool is_destination_known(void *context, uint64_t key)
-{
-	struct hf_flows *f = context;
-
-	return hf_dataplane_has_datagram(f->dataplane, key) ||
-	       hf_sharing_lookup_pin(&f->sharing, key);
-}
-
-static void reinject_fragment(void *context, const struct hf_held_packet *fragment)
-{
-	struct hf_flows *f = context;
-
-	hf_dataplane_reinject(f->dataplane, fragment);
+		reinject_fragment(f, fragment);
 }
 
 static void fragment_packet(void *context, const struct hf_oversized *packet)
@@ -332,9 +356,10 @@ static bool is_pin_replica(void *context, uint32_t bucket, uint32_t position, ui
  * it is counted there instead (homes/core/agents.h). */
 static bool is_pin_counted(void *context, uint32_t bucket, uint32_t position, uint64_t pin)
 {
-	const struct hf_flows *f = context;
+	struct hf_flows *f = context;
 
-	if (!hf_sharing_is_counted_here(&f->sharing, bucket, position, pin))
+	if (hf_clients_count(f, bucket, position, pin) ||
+	    !hf_sharing_is_counted_here(&f->sharing, bucket, position, pin))
 		return false;
 	/* The first test only saves computing the flow hash. */
 	return !f->homes->agents.by_backend[hf_pin_backend(pin)].sends_lists ||
@@ -375,11 +400,14 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 	struct hf_flows *f = context;
 	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[position]);
 
+	if (hf_clients_visit(f, bucket, position))
+		return;
 	if (hf_pin_state(pin) == HF_PIN_UDP)
 		hf_pools_collect_udp_slot(f->pools,
 					  hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
 					  hf_pin_backend(pin));
 	hf_pin_marks_renew_and_export(f->homes, &f->sharing, bucket, position, f->tick_began);
+	hf_clients_watch_flow(f, bucket, position);
 }
 
 static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
@@ -484,6 +512,7 @@ static void on_pins_counted(struct hf_flows *f)
 {
 	const struct hf_sweep_counts *counts = &f->sweeper.last;
 
+	hf_clients_on_pins_counted(f);
 	f->sharing.is_under_pressure = hf_sweeper_is_under_pressure(&f->sweeper);
 	hf_flood_update(&f->flood, counts, hf_sweeper_capacity(&f->sweeper),
 			hf_dataplane_read_counter(f->dataplane, HF_COUNT_FLOWS_NEW), hf_now());
@@ -496,8 +525,10 @@ static void end_pass(struct hf_flows *f)
 {
 	const bool has_cycle_ended = !f->sweeper.pass_in_cycle;
 
-	if (has_cycle_ended)
+	if (has_cycle_ended) {
 		hf_pin_marks_end_cycle(f->homes);
+		hf_pools_finish_client_counts(f->pools);
+	}
 	hf_pools_on_udp_pass_done(f->pools, has_cycle_ended);
 	if (f->sweeper.does_pass_count)
 		on_pins_counted(f);
@@ -506,6 +537,7 @@ static void end_pass(struct hf_flows *f)
 bool hf_flows_sweep(struct hf_flows *f)
 {
 	HF_TIMED_STEP("sweeping the flow table");
+	const bool has_clients = hf_pools_has_sticky(f->pools);
 	const struct hf_sweep_callbacks callbacks = {
 		is_backend_gone,
 		must_stay_tentative,
@@ -514,6 +546,8 @@ bool hf_flows_sweep(struct hf_flows *f)
 		expire_pin,
 		is_pin_counted,
 		f,
+		has_clients ? hf_clients_ageing : NULL,
+		has_clients ? hf_clients_have_step : NULL,
 	};
 	bool has_pass_ended;
 
@@ -530,6 +564,7 @@ bool hf_flows_tick(struct hf_flows *f)
 {
 	HF_TIMED_STEP("reading counters");
 
+	hf_clients_tick(f);
 	retry_queries(f);
 	read_next_counters(f);
 	/* A flow may have no pin here if it is on another node, or if its pool needs none for most
@@ -545,9 +580,10 @@ bool hf_flows_tick(struct hf_flows *f)
 void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 		   const struct hf_config *config)
 {
-	static const struct hf_sharing_callbacks output = { is_exception, identity_of_backend,
-							    backend_by_identity, export_record,
-							    is_record_refuted };
+	static const struct hf_sharing_callbacks output = {
+		is_exception,	   identity_of_backend, backend_by_identity, export_record,
+		is_record_refuted, hf_clients_timeout,	hf_clients_is_kept
+	};
 	struct hf_rings *rings = &deps->dataplane->rings;
 
 	rings->on_held = queue_fragment;
@@ -570,6 +606,7 @@ void hf_flows_init(struct hf_flows *f, const struct hf_flows_deps *deps,
 					  .context = f,
 					  .on_pinned = on_pinned };
 	f->sweeper.filter.sharing = &f->sharing;
+	hf_clients_init(f, config);
 	hf_flows_set_timeouts(f, config);
 }
 

@@ -51,6 +51,11 @@ struct hf_flows {
 	struct hf_arrival_history arrivals[HF_MAX_SERVICES]; /* recent traffic, by service id */
 	struct hf_lockout lockouts[HF_MAX_SERVICES];
 	struct hf_flood flood;
+	struct {
+		uint32_t limit, room; /* how many may be confirmed, and how many more (clients.c) */
+		struct hf_ms refused_at;     /* when there was none for a new client; 0: never */
+		struct hf_ms could_query_at; /* when other nodes could last be asked */
+	} clients;
 
 	/* The remaining fields are private to flows.c. */
 	struct hf_dataplane *dataplane;
@@ -95,6 +100,9 @@ bool hf_flows_tick(struct hf_flows *flows);
 /* Only sweeps, and returns the same. If hf_sweeper_slice_interval() is shorter than a tick, call
  * this at that interval, too. */
 bool hf_flows_sweep(struct hf_flows *flows);
+
+/* Returns whether the flow table has lately had no room for a new sticky client. */
+bool hf_flows_forgets_clients(const struct hf_flows *flows);
 
 /* Call this when a new plan (the tables for a configuration) has been applied. */
 void hf_flows_on_plan_change(struct hf_flows *flows);

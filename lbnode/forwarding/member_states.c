@@ -2,6 +2,7 @@
 /* A backend in several pools may have another state (active, down, draining) in each. This file
  * writes such states into a map of the data plane. Only changes cost system calls. */
 #include "lbnode/forwarding/internal.h"
+#include "lbnode/forwarding/pools_clients.h"
 #include "lbnode/forwarding/pools_internal.h"
 
 /* The entries that the map needs, and how many of them it had already. */
@@ -12,7 +13,7 @@ struct entry_counts {
 static int write_state(struct hf_forwarding *f, struct hf_membership *member,
 		       struct entry_counts *counts)
 {
-	const enum hf_pool_member_state state = hf_membership_dataplane_state(member);
+	const uint32_t state = hf_pools_member_entry(f->pools, member);
 	int err = 0;
 
 	counts->needed++;
@@ -31,8 +32,9 @@ static int write_states_of_backend(struct hf_forwarding *f, uint16_t id,
 {
 	struct hf_memberships *memberships = &f->pools->memberships;
 	struct hf_backend_info *info = &f->backends->info[id];
-	const bool states_differ =
-		hf_memberships_has_state_other_than(memberships, id, hf_backend_member_state(info));
+	const bool states_differ = hf_memberships_has_state_other_than(
+					   memberships, id, hf_backend_member_state(info)) ||
+				   hf_pools_flags_release(f->pools, id);
 	int err = 0;
 
 	for (uint32_t i = memberships->first[id]; i && !err; i = memberships->all[i].next)

@@ -135,7 +135,8 @@ static bool learn_for_pool(struct hf_pools *p, struct hf_backends *backends, uin
 			   const struct hf_drain *drain, struct hf_ms now, struct hf_ms until)
 {
 	struct hf_membership member = { pool, .state = HF_IN_POOL_DRAINING, .drain_end = until,
-					.is_down_elsewhere = drain->is_down };
+					.is_down_elsewhere = drain->is_down,
+					.is_used_elsewhere = true };
 
 	if (!p->pool[pool].services.count || !hf_pools_differ(p, pool) ||
 	    is_in_plan(p, pool, &drain->backend))

@@ -21,6 +21,8 @@
 /* table_digests.c */
 
 /* What syncd, the local gossip daemon, knows of the other live nodes. */
+struct hf_membership;
+
 struct hf_other_nodes {
 	const uint64_t *ids;
 	uint32_t count;
@@ -79,6 +81,8 @@ uint32_t hf_pools_learn_remote_backends(struct hf_pools *pools, struct hf_backen
  * from the slot's. Call it for each UDP pin in each cycle of the sweeper, which periodically scans
  * the flow table. */
 void hf_pools_collect_udp_slot(struct hf_pools *pools, uint64_t flow_hash, uint16_t backend);
+void hf_pools_collect_client_slot(struct hf_pools *pools, const struct hf_membership *member,
+				  uint64_t key);
 /* Call it after each pass of the sweeper. A cycle, which visits all pins, may have several. */
 void hf_pools_on_udp_pass_done(struct hf_pools *pools, bool has_cycle_ended);
 /* Publishes which slots have UDP exception pins on this node. Call it after each pass of the

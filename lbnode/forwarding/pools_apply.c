@@ -17,6 +17,7 @@
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/forwarding/pools.h"
+#include "lbnode/forwarding/pools_clients.h"
 #include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/forwarding/spare_tables.h"
 #include "lbnode/homes/core/summary.h"
@@ -224,6 +225,7 @@ static void on_pool_installed(struct hf_pools *p, struct staged_plan *staged, ui
 		set_quic_lb_flags(installed->slots, installed->size, has_quic_lb);
 	installed->has_quic_lb = has_quic_lb;
 	homes->has_client_affinity = pool->config->client_ipv4_bits;
+	hf_pools_configure_clients(p, staged->pool_ids[i], pool->config);
 	if (pool->table_fd >= 0 || pool->digest != installed->digest)
 		mark_pool_changed(p, staged->pool_ids[i], pool->digest, now);
 	if (pool->table_fd < 0)
@@ -267,6 +269,7 @@ static void free_pool(struct hf_pools *p, uint16_t id)
 	hf_summary_clear(p->homes->pool[id].summary, p->pool[id].size);
 	hf_kernel_table_unmap(p->homes->pool[id].summary, hf_summary_bytes(p->pool[id].size));
 	hf_kernel_table_unmap(p->pool[id].slots, p->pool[id].size * sizeof(struct hf_slot));
+	hf_pools_configure_clients(p, id, NULL);
 	p->pool[id] = (struct installed_pool){ .slots = NULL };
 	p->homes->pool[id] = (struct hf_pool_homes){ .summary = NULL };
 }

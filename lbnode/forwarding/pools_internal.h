@@ -30,7 +30,7 @@ struct hf_slot_set {
 
 /* The slots that have UDP flows on another backend than their choice (pools_udp.c). */
 struct hf_udp_slots {
-	bool has_udp_service; /* the pool has a stateful service that is not TCP */
+	bool has_udp_service; /* the pool has a stateful UDP service, or sticky clients */
 	/* has_pins_of_unknown_slot: a UDP pin was found in a pool with client affinity, where a pin
 	 * does not reveal its slot. is_flagged_valid: `flagged` has been written to the table. */
 	bool has_pins_of_unknown_slot, is_flagged_valid;
@@ -55,6 +55,7 @@ struct installed_pool {
 	struct hf_address vip;	 /* VIP of one of the pool's TCP services, if it has any */
 	uint64_t name_hash;	 /* identifies the pool in KV entries; 0: its name is not known */
 	struct hf_udp_slots udp;
+	struct hf_ms client_timeout;	  /* 0: the pool is not sticky (pools_clients.h) */
 	struct hf_pool_services services; /* the pool's stateful services, for KV entries */
 	uint64_t digest;		  /* the pool's digest in the plan; 0: not in the plan */
 	/* The digests that table_comparison and home_comparison currently have for the pool. */
@@ -102,7 +103,8 @@ struct hf_pools {
 	uint16_t likely_id[4 * HF_MAX_POOLS];
 	struct hf_memberships memberships; /* which pools each backend is in */
 	bool is_purging[HF_MAX_BACKENDS];  /* backends that are being removed from the slots */
-	uint32_t pools_to_purge;	   /* number of pools that the purge has yet to visit */
+	uint32_t sticky_pool_count;
+	uint32_t pools_to_purge; /* number of pools that the purge has yet to visit */
 	struct hf_service_ids service_ids;
 	bool is_shadow_mode; /* the data plane gets no services (lib/system/shadow_mode.h) */
 	struct hf_service_table *services; /* the installed service table; NULL: none yet */

@@ -3,7 +3,8 @@
  * Tracks which slots (Maglev buckets) have UDP flows on another backend than their choice, the
  * backend for new flows (`slot->backend`). A datagram does not show whether it starts a flow. So in
  * such a slot, a datagram without a pin (flow table entry) is first passed to the nodes that may
- * know its flow.
+ * know its flow. The same goes for sticky clients: in such a slot, other nodes are asked about a
+ * client without a pin.
  *
  * There are three steps. A periodic scan of the flow table collects this node's slots in
  * `udp.found_here`. After the scan, the node publishes them in the key-value (KV) store that nodes
@@ -88,6 +89,18 @@ void hf_pools_collect_udp_slot(struct hf_pools *p, uint64_t flow_hash, uint16_t 
 			  (!matches_some_pool || has_ever_changed(&pool->slots[slot]))))
 			add_slot(&pool->udp.found_here, slot);
 	}
+}
+
+/* Likewise for a sticky client, whose key shows its slot. */
+void hf_pools_collect_client_slot(struct hf_pools *p, const struct hf_membership *member,
+				  uint64_t key)
+{
+	struct installed_pool *pool = &p->pool[member->pool];
+	const uint32_t slot = hf_slot_index(hf_slot_hash(key), pool->size);
+
+	if (pool->slots && (pool->slots[slot].backend != member->backend ||
+			    pool->slots[slot].flags & HF_SLOT_RECENTLY_CHANGED))
+		add_slot(&pool->udp.found_here, slot);
 }
 
 /* Returns whether `found` has a slot that this node's published entry lacks. An entry that is due
@@ -245,7 +258,8 @@ void hf_pools_configure_udp(struct hf_pools *p, const struct hf_service_table *n
 	for (uint32_t id = 0; id < p->homes->pool_end; id++)
 		p->pool[id].udp.has_udp_service = false;
 	for (const struct hf_service *s = next->cell; s < next->cell + HF_SERVICE_CELLS; s++)
-		if (s->protocol && s->protocol != IPPROTO_TCP && !s->is_stateless) {
+		if (s->protocol && ((s->protocol != IPPROTO_TCP && !s->is_stateless) ||
+				    p->homes->pool[s->pool].client_tag)) {
 			p->pool[s->pool].udp.has_udp_service = true;
 			has_remapped_service[s->pool] |=
 				is_remapped(p->adopted_services ?: p->services, s);

@@ -384,8 +384,13 @@ struct hf_node_rank hf_home_updater_rank(const struct hf_home_updater *u)
 uint64_t hf_home_updater_count_flows(const struct hf_home_updater *u, uint16_t id)
 {
 	const struct hf_sweeper *sweeper = &u->deps.flows->sweeper;
+	const struct hf_memberships *memberships = u->deps.flows->homes->memberships;
+	int64_t flow_pins = sweeper->last.backend[id];
 
-	return hf_agent_count_flows(&u->agents->by_backend[id], u->rank, sweeper->last.backend[id],
+	for (const struct hf_membership *member = hf_memberships_first(memberships, id); member;
+	     member = hf_memberships_next(memberships, member))
+		flow_pins -= member->clients.pins;
+	return hf_agent_count_flows(&u->agents->by_backend[id], u->rank, MAX(flow_pins, 0),
 				    hf_sweeper_counted_pins(sweeper, id));
 }
 

@@ -252,17 +252,19 @@ static void handle_kv_entries(struct hf_sync_client *c, const Holdfast__Board *m
 	c->callbacks.on_kv_entries(c->callbacks.context, HF_STAMP(message->clock), entries, count);
 }
 
+/* Messages have the records' ages, and only those are needed. So any base time will do for
+ * unpacking. */
+#define BASE_TIME HF_STAMP(HF_RECORD_AGE_MAX)
+
 static void handle_records(struct hf_sync_client *c, const Holdfast__Keep *message)
 {
 	static struct hf_record records[HF_PACKET_MAX / HF_PACKED_RECORD];
-	/* The message has the records' ages, and only those are needed. So any base time will do
-	 * for unpacking. */
-	const struct hf_stamp now = HF_STAMP(HF_RECORD_AGE_MAX);
-	int count = hf_records_unpack_at(message->packed.data, message->packed.len, now, records,
-					 sizeof(records) / sizeof(records[0]));
+	int count = hf_records_unpack_at(message->packed.data, message->packed.len, BASE_TIME,
+					 records, sizeof(records) / sizeof(records[0]));
 
 	for (int i = 0; i < count; i++)
-		hf_sharing_import(c->sharing, &records[i], hf_stamp_age(records[i].stamp, now));
+		hf_sharing_import(c->sharing, &records[i],
+				  hf_stamp_age(records[i].stamp, BASE_TIME));
 }
 
 static const struct hf_record *find_record(const struct hf_record *records, int count,
@@ -278,8 +280,8 @@ static void handle_query_reply(struct hf_sync_client *c, const Holdfast__Told *r
 {
 	struct hf_record records[HF_QUERIES_PER_BATCH];
 	struct hf_query_batch *batch = hf_flow_queries_find(&c->queries, reply->ticket, hf_now());
-	int count = hf_records_unpack(reply->packed.data, reply->packed.len, records,
-				      HF_QUERIES_PER_BATCH);
+	int count = hf_records_unpack_at(reply->packed.data, reply->packed.len, BASE_TIME, records,
+					 HF_QUERIES_PER_BATCH);
 
 	if (!batch || count < 0)
 		return;
@@ -287,9 +289,11 @@ static void handle_query_reply(struct hf_sync_client *c, const Holdfast__Told *r
 		const struct hf_flow_query *q = &batch->query[i];
 		const struct hf_record *record = find_record(records, count, q->flow_hash);
 
-		if (record)
+		if (record && !q->is_client)
 			hf_sharing_on_reply(c->sharing, record, hf_is_retry_after_guess(q));
-		else
+		else if (!record ||
+			 !hf_sharing_on_client_reply(c->sharing, record,
+						     hf_stamp_age(record->stamp, BASE_TIME)))
 			c->callbacks.on_unknown_flow(c->callbacks.context, q, reply->all);
 	}
 	hf_query_batch_release(batch);

@@ -13,4 +13,14 @@ static inline uint64_t hf_hash_mix64(uint64_t x)
 	return x ^ x >> 31;
 }
 
+/* Returns a hash that is the same on all machines, and 0 for "". */
+static inline uint64_t hf_text_hash(const char *text)
+{
+	uint64_t hash = 0;
+
+	while (*text)
+		hash = hf_hash_mix64(hash + (uint8_t)*text++);
+	return hash;
+}
+
 #endif

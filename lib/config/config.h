@@ -208,6 +208,8 @@ struct hf_config_pool {
 	/* Client affinity: the backend is selected by this many leading bits of the client's
 	 * address. If both are 0, it is selected by the 5-tuple. */
 	uint32_t client_ipv4_bits, client_ipv6_bits;
+	/* With client affinity: how long nodes remember an idle client; 0: only the hash counts. */
+	uint32_t affinity_timeout_ms;
 	/* How long a backend takes to ramp up to its full weight; 0: no slow start. */
 	uint32_t slow_start_ms;
 	/* If more than this percentage of the backends goes down within ten seconds, the pool
@@ -243,6 +245,12 @@ struct hf_config_pool {
 static inline bool hf_config_pool_fails_over(const struct hf_config_pool *pool)
 {
 	return pool->has_one_active || pool->on_down == HF_CONFIG_ON_DOWN_RESET;
+}
+
+/* Returns how long nodes remember an idle client of the pool; 0: they remember none. */
+static inline uint32_t hf_config_client_timeout_ms(const struct hf_config_pool *pool)
+{
+	return pool->client_ipv4_bits ? pool->affinity_timeout_ms : 0;
 }
 
 static inline const char *hf_config_balance_name(enum hf_config_balance balance)

@@ -152,6 +152,7 @@ const struct hf_config_key hf_config_pool_keys[] = {
 	{ "affinity", WORDS({ "flow", false }, { "client", true }), FIXED },
 	{ "affinity_ipv4", NUMBER(32, 8, 32), IN(pool, client_ipv4_bits), FIXED },
 	{ "affinity_ipv6", NUMBER(128, 16, 128), IN(pool, client_ipv6_bits), FIXED },
+	{ "affinity_timeout", SECONDS(300000, 0, 2678400000), IN(pool, affinity_timeout_ms) },
 	{ "min_backends", NUMBER(1, 1, HF_CONFIG_BACKENDS_MAX), IN(pool, min_backends), FIXED },
 	{ "last_chance", WORD(booleans), IN(pool, last_chance), FIXED },
 	{ "settle", WORD(booleans), .default_value = true, IN(pool, settles) },

@@ -135,6 +135,9 @@ static void show_pool(FILE *out, const struct hf_config_pool *pool)
 			"  a client's connections go to one backend, by %u bits of IPv4 addresses, "
 			"and %u of IPv6\n",
 			pool->client_ipv4_bits, pool->client_ipv6_bits);
+	if (hf_config_client_timeout_ms(pool))
+		fprintf(out, "  a client keeps its backend until it has been idle for %u s\n",
+			pool->affinity_timeout_ms / 1000);
 	if (pool->balance)
 		fprintf(out, "  weights follow the backends' %s\n",
 			pool->balance == HF_CONFIG_BALANCE_CPU ? "processor use"

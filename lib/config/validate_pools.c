@@ -84,6 +84,9 @@ static int validate_affinity(const struct hf_yaml_node *w, struct hf_config_pool
 	if (hf_yaml_get_enum(w, "affinity"))
 		return 0;
 	pool->client_ipv4_bits = pool->client_ipv6_bits = 0;
+	if (hf_yaml_get(w, "affinity_timeout"))
+		return hf_config_fault(w, "affinity_timeout",
+				       "it needs affinity: client; add that");
 	if (!hf_yaml_get(w, "affinity_ipv4") && !hf_yaml_get(w, "affinity_ipv6"))
 		return 0;
 	return hf_config_fault(w, "",

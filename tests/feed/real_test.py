@@ -78,6 +78,15 @@ class Kubernetes(unittest.TestCase):
         api.call("PATCH", f"{SERVICES}/dns", {"spec": {"ipFamilyPolicy": "SingleStack"}})
         until(lambda: api.addresses("dns") == [v6])
 
+    def test_each_affinity_timeout_has_its_pool(self):
+        serve("usual", sessionAffinity="ClientIP")
+        for name in "brief", "short":
+            address, = serve(name, sessionAffinity="ClientIP",
+                             sessionAffinityConfig={"clientIP": {"timeoutSeconds": 60}})
+            until(lambda address=address: feeds["a"].services(address))
+        self.assertEqual({name: p["affinity_timeout"] for name, p in feeds["a"].pools().items()},
+                         {"workers-client": 10800, "workers-client-60": 60})
+
     def test_fixed_shared_and_released_addresses(self):
         fixed = {"metallb.io/loadBalancerIPs": "198.51.100.1", "holdfast/allow-shared-ip": "k"}
         self.assertEqual(serve("http", fixed), ["198.51.100.1"])

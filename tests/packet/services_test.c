@@ -27,7 +27,7 @@
 	"pools:\n"                                                                      \
 	"  - {name: flows, backends: [" BACKENDS "]}\n"                                 \
 	"  - {name: clients, affinity: client, affinity_ipv4: 24, affinity_ipv6: 64,\n" \
-	"     backends: [" BACKENDS MORE "]}\n"
+	"     affinity_timeout: 0, backends: [" BACKENDS MORE "]}\n"
 #define BE(n)	 "{name: be" #n ", address: 192.0.2." #n "}"
 #define BACKENDS BE(1) ", " BE(2) ", " BE(3) ", " BE(4)
 

@@ -122,8 +122,8 @@ static void set_cluster(bool other)
 
 static int begin(void **state)
 {
-	static const struct hf_sharing_callbacks output = { no_exception, name, named, export,
-							    NULL };
+	static const struct hf_sharing_callbacks output = { no_exception, name, named,
+							    .export = export };
 
 	(void)state;
 	harness_open(&h, CONFIG, HF_BUCKETS_MIN);
@@ -199,7 +199,7 @@ static bool is_gone(void *context, uint16_t backend)
 /* With the fewest sweeps that keep the sweeper's clock right. */
 static void seconds_pass(int seconds)
 {
-	const struct hf_sweep_callbacks view = { is_gone, NULL, is_kept, NULL, NULL, NULL, NULL };
+	const struct hf_sweep_callbacks view = { is_gone, .is_replica = is_kept };
 
 	for (int64_t until = now + seconds * 1000LL; now < until; now += 2 * HF_SWEEP_PASS_MS)
 		for (int i = 0; i < HF_SWEEP_SLICES; i++)

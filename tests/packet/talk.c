@@ -110,8 +110,8 @@ static void set_cluster(void)
 
 int talk_begin_unasked(void **state)
 {
-	static const struct hf_sharing_callbacks output = { is_exception, name, named, export,
-							    NULL };
+	static const struct hf_sharing_callbacks output = { is_exception, name, named,
+							    .export = export };
 
 	(void)state;
 	harness_open(&talk.node, configuration, HF_BUCKETS_MIN);

@@ -218,6 +218,9 @@ static void affinity(void **state)
 	config_take(POOL_WITH("    affinity: client\n"));
 	config_take(
 		POOL_WITH("    affinity: client\n    affinity_ipv4: 24\n    affinity_ipv6: 56\n"));
+	config_take(POOL_WITH("    affinity: client\n    affinity_timeout: 0\n"));
+	config_refuse(POOL_WITH("    affinity_timeout: 60\n"), 9, "affinity_timeout",
+		      "needs affinity: client");
 	config_refuse(POOL_WITH("    affinity_ipv4: 24\n"), 8, "pools[0]", "need affinity: client");
 	config_refuse(POOL_WITH("    affinity: client\n    affinity_ipv4: 33\n"), 10,
 		      "affinity_ipv4", "use 8 to 32");

@@ -31,15 +31,6 @@ HF_INLINE const struct hf_service_table *hf_active_services(void)
 	return hf_service_table_at(HF_SERVICES_ACTIVE);
 }
 
-/* Returns the table of the cluster's nodes, or NULL if this node does not know its cluster yet. */
-HF_INLINE const struct hf_cluster *hf_active_cluster(void)
-{
-	__u32 zero = 0;
-	void *table = bpf_map_lookup_elem(&cluster, &zero);
-
-	return table ? bpf_map_lookup_elem(table, &zero) : NULL;
-}
-
 /* Drops a packet to a VIP, and passes a packet to any other address to the kernel. */
 HF_INLINE struct hf_outcome hf_drop_if_vip(const struct hf_service_table *table,
 					   const struct hf_packet *p, enum hf_counter reason)
@@ -153,12 +144,39 @@ HF_INLINE void hf_apply_decision(struct hf_flow *f, const struct hf_cached_flow 
 	}
 }
 
+/* Corrects the decision for a sticky client's SYN, which hf_decide() has made by the flow alone. A
+ * forged SYN must not move a live connection, so such a pin stays, even on another backend. */
+HF_INLINE enum hf_decision hf_decide_by_client(struct hf_flow *f, struct hf_cached_flow *cached,
+					       enum hf_decision decision)
+{
+	if (decision == HF_SELECT_NEW || decision == HF_START_SEARCH || f->service->is_draining ||
+	    !hf_should_continue(hf_validate_new_flow(f->table, f->packet)))
+		return decision;
+	hf_select_by_client(f);
+	if (f->backend_id == cached->backend)
+		return decision;
+	if (!hf_flow_locate(hf_get_flow_table(), cached->flow_hash, &cached->pin, &cached->bucket,
+			    &cached->position))
+		cached->bucket = HF_NO_BUCKET;
+	if (cached->bucket == HF_NO_BUCKET || hf_pin_is_closed(cached->pin) ||
+	    hf_pin_state(cached->pin) == HF_PIN_EMBRYONIC)
+		return HF_SELECT_NEW;
+	hf_cache_set_backend(cached, hf_pin_backend(cached->pin));
+	return HF_USE_PIN;
+}
+
 /* Decides where the packet goes, and stores the result in `f` as hf_apply_decision() does. */
 HF_INLINE void hf_select_backend(struct hf_flow *f, struct hf_cached_flow *cached)
 {
+	enum hf_decision decision;
+
 	if (hf_starts_flow(f->packet))
 		hf_prefetch_new_flow(f);
-	hf_apply_decision(f, cached, hf_decide(cached, f, f->packet->tcp_flags, f->packet->family));
+	decision = hf_decide(cached, f, f->packet->tcp_flags, f->packet->family);
+	if (hf_starts_flow(f->packet) && hf_is_sticky(f->service))
+		decision = hf_decide_by_client(f, cached, decision);
+	if (hf_should_continue(f->outcome))
+		hf_apply_decision(f, cached, decision);
 }
 
 /* Counts the packet and sends it to f->backend_id. If there is no such backend, returns f->outcome

@@ -235,7 +235,7 @@ HF_INLINE bool hf_try_without_pin(struct hf_cached_flow *cached, const struct hf
 	 * connection. */
 	cached->return_ttl = cached->slot_state ? HF_RETURN_TTL : 0;
 	if (service->is_stateless)
-		return !service->is_draining &&
+		return !service->is_draining && !hf_is_sticky(service) &&
 		       !hf_has_closed_udp_port(service, p.destination_port, id);
 	if (!hf_is_syn(tcp_flags))
 		return hf_can_continue_unpinned(service, backend, id);

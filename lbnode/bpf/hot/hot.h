@@ -110,13 +110,15 @@ __attribute__((noinline)) int hf_hot_select_and_pin(struct hf_cached_flow *cache
 __attribute__((noinline)) int hf_hot_refresh_pin(const struct hf_cached_flow *cached,
 						 const struct hf_service *service, __u32 tcp_flags)
 {
-	const struct hf_packet p = { .tcp_flags = tcp_flags };
 	__u64 *cell = cached ? hf_cached_pin_cell(cached) : NULL;
+	struct hf_packet p;
 
-	if (cell)
-		hf_refresh_pin(
-			&(struct hf_flow){ &p, .service = service, .flow_hash = cached->flow_hash },
-			cell, cached->pin);
+	if (!cell)
+		return 0;
+	p = hf_cached_tuple(cached, cached->family);
+	p.tcp_flags = tcp_flags;
+	hf_refresh_pin(&(struct hf_flow){ &p, .service = service, .flow_hash = cached->flow_hash },
+		       cell, cached->pin);
 	return 0;
 }
 
@@ -127,7 +129,8 @@ HF_INLINE struct hf_outcome hf_hot_resolve_backend(struct hf_cached_flow *cached
 						   struct hf_packed_fields fields,
 						   struct hf_flow *f, __u8 tcp_flags, __u8 family)
 {
-	if (hf_is_syn(tcp_flags) && hf_wants_reports(f->service, HF_REPORT_SYNS))
+	if (hf_is_syn(tcp_flags) &&
+	    (hf_wants_reports(f->service, HF_REPORT_SYNS) || hf_is_sticky(f->service)))
 		return hf_to_general_path();
 	if (hf_is_syn(tcp_flags) && hf_pool_mode_of(f->service) == HF_POOL_PINS_ALL &&
 	    !f->service->is_stateless)

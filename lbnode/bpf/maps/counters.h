@@ -82,7 +82,11 @@
 		      "change")                                                                    \
 	X(DROP_NO_SERVICE, "packets for a port or protocol of a VIP that has no service")          \
 	X(DROP_DENIED, "packets of clients that a service's `allow` or `deny` shuts out")          \
-	X(FRAGMENTED, "IPv4 packets fragmented to fit the tunnel; bad if frequent: raise the MTU")
+	X(FRAGMENTED, "IPv4 packets fragmented to fit the tunnel; bad if frequent: raise the MTU") \
+	X(CLIENTS_HELD,                                                                            \
+	  "packets delayed while other nodes are asked for their sticky client's backend")         \
+	X(DROP_CLIENT, "packets that could not wait for their sticky client's backend; the "       \
+		       "client repeats them")
 
 #define HF_COUNTER_ENUM(name, text) HF_COUNT_##name,
 

@@ -74,6 +74,8 @@ __u8 wanted_reports[HF_MAX_POOLS] = {};
 /* By pool id: whether other nodes may have another Maglev table for the pool
  * (plan/core/disagreement.h). */
 bool do_tables_differ[HF_MAX_POOLS] = {};
+/* By pool id: the tag in its clients' keys (client_pin.h); 0: clients are not remembered. */
+__u32 client_tags[HF_MAX_POOLS] = {};
 
 /* By backend id: a mask of the services whose sockets its lbhost has ever seen (hf_service_bit()).
  * Like `visible_services` in struct hf_backend, but not reset when lbhost restarts. */
@@ -126,10 +128,13 @@ __u16 flow_history[HF_HISTORY_CELLS] = {};
 __u32 stray_drop_end_epoch = 0;
 
 /* Rate limiters for the whole node (rate_limit.h): for trying all backends of a pool, for sharing
- * young UDP flows, for packets that lbnode fragments, and for how many of those pass without a
- * warning. Each holds the time up to which its rate has been used. */
+ * young UDP flows, for sharing and for querying sticky clients, for packets that lbnode fragments,
+ * and for how many of those pass without a warning. Each holds the time up to which its rate has
+ * been used. */
 __u64 pool_tries_until = 0;
 __u64 young_flows_until = 0;
+__u64 client_exports_until = 0;
+__u64 client_queries_until = 0;
 __u64 reports_until[2] = {}; /* the second is for SYNs */
 __u64 oversized_until = 0;
 __u64 unreported_until = 0;
@@ -245,8 +250,8 @@ struct {
 } backends SEC(".maps");
 
 /* The state of a backend in one pool (enum hf_pool_member_state), by hf_member_state_key(). Only
- * backends whose state differs between their pools have entries; they have the flag
- * `has_per_pool_state`. */
+ * backends whose state differs between their pools, or has HF_RELEASES_CLIENTS, have entries; they
+ * have the flag `has_per_pool_state`. */
 HF_GROWING_MAP(standings, HASH, BPF_F_NO_PREALLOC, __u32, __u32, 16384);
 
 /* The share of new flows that a backend gets while it has a penalty for failing its clients, or has
@@ -397,6 +402,11 @@ HF_INLINE __u32 hf_clock_ms(void)
 {
 	return bpf_ktime_get_ns() / 1000000;
 }
+
+/* After this long without lbnode's heartbeat, the tables may be outdated. After HF_LBNODE_GONE_MS,
+ * nothing waits for it, and pools are no longer scanned. */
+#define HF_LBNODE_STALLED_MS 1000
+#define HF_LBNODE_GONE_MS    10000
 
 /* Whether lbnode's event loop has not run for more than `ms` milliseconds. */
 HF_INLINE bool hf_is_lbnode_stalled_for(__s32 ms)

@@ -127,6 +127,11 @@ HF_INLINE enum hf_pin_state hf_pin_state(__u64 pin)
 	return pin >> 5 & 7;
 }
 
+HF_INLINE __u64 hf_pin_with_backend(__u64 pin, __u16 backend)
+{
+	return (pin & ~0xffff00ULL) | (__u64)backend << 8;
+}
+
 HF_INLINE __u64 hf_pin_with_state(__u64 pin, enum hf_pin_state state)
 {
 	return (pin & ~0xe0ULL) | (__u64)state << 5;

@@ -64,6 +64,11 @@
 #define HF_LIMIT_EXPORTS_US    200
 #define HF_LIMIT_EXPORTS_BURST 4096
 
+/* Sticky clients that other nodes are asked about, for all CPUs: 10,000 per second. A burst fits
+ * the ring of held packets. */
+#define HF_LIMIT_CLIENT_QUERIES_US    100
+#define HF_LIMIT_CLIENT_QUERIES_BURST 512
+
 /* Segments reported to lbnode, for all CPUs: 20,000 per second. Bursts fill at most half of the
  * ring. */
 #define HF_LIMIT_REPORTS_US    50

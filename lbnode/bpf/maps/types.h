@@ -82,6 +82,10 @@ enum hf_pool_member_state {
 	HF_IN_POOL_REMOVED, /* the backend's drain has ended: no flow of the pool may use it */
 };
 
+/* A flag beside a state in the map `standings`: the backend no longer serves its sticky clients,
+ * although it is not down. */
+#define HF_RELEASES_CLIENTS 0x10U
+
 HF_INLINE __u32 hf_member_state_key(__u16 pool, __u16 backend)
 {
 	return (__u32)pool << 16 | backend;
@@ -559,7 +563,8 @@ struct hf_flow_query {
 	__u16 service;
 	/* Set by lbnode: the backend that was guessed at the first query. */
 	__u16 tentative_backend;
-	__u8 reserved[2];
+	__u8 is_client; /* the query is for a sticky client (client_pin.h) */
+	__u8 reserved;
 };
 
 /* A request from the data plane to lbnode: export this flow's pin to other nodes at once. */
@@ -600,12 +605,14 @@ struct hf_datagram_entry {
 };
 
 /* A packet that can't be forwarded yet: a fragment that arrived before its datagram's first one, or
- * an MPTCP subflow that arrived before its connection's pin. lbnode queues it for a while. */
+ * a flow's first packet that waits for the pin of its MPTCP connection or sticky client. lbnode
+ * queues it for a while. */
 #define HF_HELD_BYTES_MAX 2024
 struct hf_held_packet {
-	__u64 datagram_key; /* key in the map `fragments`; for a subflow, its connection's hash */
+	__u64 datagram_key; /* key in the map `fragments`, or the flow hash of the awaited pin */
 	__u32 ifindex;	    /* ingress interface */
-	__u32 length;
+	__u16 length;
+	__u16 awaits_client;
 	__u8 frame[HF_HELD_BYTES_MAX];
 };
 

@@ -74,6 +74,7 @@ HF_INLINE struct hf_outcome hf_hold_packet(hf_context *ctx, const struct hf_pack
 	copy->datagram_key = meta->datagram_key;
 	copy->ifindex = hf_ingress_ifindex(ctx);
 	copy->length = length;
+	copy->awaits_client = held_counter == HF_COUNT_CLIENTS_HELD;
 	if (!hf_copy_frame(ctx, copy->frame, sizeof(copy->frame), length)) {
 		bpf_ringbuf_discard(copy, 0);
 		return hf_drop(HF_COUNT_DROP_INTERNAL);

@@ -33,10 +33,6 @@
 /* How long the cluster may need to agree again after a node has joined, left or become
  * unreachable. */
 #define HF_CONVERGENCE_NS 10000000000ULL
-/* After this long without lbnode's heartbeat, the tables may be outdated. After HF_LBNODE_GONE_MS,
- * pools are no longer scanned. */
-#define HF_LBNODE_STALLED_MS 1000
-#define HF_LBNODE_GONE_MS    10000
 
 /* A one-element map, because the facts are too large for the stack. */
 HF_MAP(PERCPU_ARRAY, struct hf_search_facts, 1) search_facts SEC(".maps");
@@ -290,13 +286,10 @@ __attribute__((noinline)) int hf_may_be_beyond_scan(const struct hf_search_facts
 {
 	const struct hf_packet_meta *meta = hf_current_packet();
 	const struct hf_backend_facts *likely;
-	__u64 index;
 
 	if (!f || !service || !meta || has_failed_over[service->pool & (HF_MAX_POOLS - 1)])
 		return false;
-	index = hf_hint_index(service);
-	HF_OPAQUE(index);
-	if (hf_coarse_us() < hint_until_us[index % HF_HINT_BITS])
+	if (hf_has_change_hint(service))
 		return true;
 	likely = f->pin ? &f->pinned : &f->home;
 	return hf_returning_span_of(service).is_too_large &&

@@ -198,6 +198,7 @@ HF_INLINE struct hf_outcome hf_handle_subflow_syn(hf_context *ctx, struct hf_pac
 		hf_record_handshake(f->flow_hash);
 	} else {
 		hf_select_and_pin(f, pin_cell, old);
+		return hf_hold_if_client_unknown(ctx, f->outcome);
 	}
 	return hf_continue();
 }
@@ -240,16 +241,6 @@ HF_INLINE struct hf_outcome hf_handle_subflow(hf_context *ctx)
 	o = hf_starts_flow(&meta->packet) ? hf_handle_subflow_syn(ctx, meta, &f, pin_cell, pin)
 					  : hf_continue_subflow(ctx, meta, &f, pin_cell, pin);
 	return hf_should_continue(o) ? hf_forward_to_backend(ctx, &f) : o;
-}
-
-/* Handles a SYN that lbnode has queued while it queried the owners. The SYN is now either forwarded
- * or dropped. */
-HF_INLINE struct hf_outcome hf_handle_held_subflow(struct hf_packet_meta *meta)
-{
-	if (!meta || !hf_classify_flow(&meta->packet, HF_KIND_WHOLE))
-		return hf_drop(HF_COUNT_DROP_JOIN);
-	meta->was_held = true;
-	return hf_tail_call_or_drop(HF_PROG_SUBFLOW);
 }
 
 #endif

@@ -17,6 +17,7 @@
 #define HF_LBNODE_BPF_UNKNOWN_H
 
 #include "lbnode/bpf/other/too_big.h"
+#include "lbnode/bpf/search/client_query.h"
 #include "lbnode/bpf/search/deferred_reject.h"
 #include "lbnode/bpf/search/search_facts.h"
 #include "lbnode/bpf/search/target.h"
@@ -89,8 +90,10 @@ HF_INLINE void hf_target_by_pin(const struct hf_packet_meta *meta, __u64 *pin_ce
 {
 	__u64 next = hf_pin_after_packet(pin, meta->packet.tcp_flags);
 
-	if (meta->kind != HF_KIND_ICMP_ERROR && next != pin)
+	if (meta->kind != HF_KIND_ICMP_ERROR && next != pin) {
 		hf_pin_swap(pin_cell, pin, next);
+		hf_touch_client_of(hf_service_of(meta), &meta->packet, hf_pin_backend(pin));
+	}
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_KNOWN);
 	else if (meta->kind != HF_KIND_ICMP_ERROR && hf_pin_state(pin) == HF_PIN_UDP_NEW)
@@ -181,6 +184,23 @@ HF_INLINE __u8 hf_final_ttl(const struct hf_search_step *step)
 	return step->requests_return ? HF_RETURN_TTL : 0;
 }
 
+/* Returns the backend of last resort, or HF_CLIENT_UNKNOWN. A flow that may be new goes to its
+ * sticky client's backend. Beyond the rate limit of the search it may be old, and must not wait. */
+HF_INLINE __u32 hf_last_resort_of(const struct hf_packet_meta *meta,
+				  const struct hf_service *service,
+				  const struct hf_search_step *step)
+{
+	__u32 id;
+
+	if (!hf_is_sticky(service) || !step->backend || meta->kind == HF_KIND_ICMP_ERROR ||
+	    (meta->flow_protocol == IPPROTO_TCP && !service->is_stateless &&
+	     !hf_starts_flow(&meta->packet)))
+		return step->backend;
+	id = hf_place_client(service, meta->slot_hash, meta->packet.destination_port);
+	return id == HF_CLIENT_UNKNOWN && step->action != HF_SEARCH_LAST_RESORT ? step->backend
+										: id;
+}
+
 /* Sets *to to the most likely backend, after the search has found no better one. Returns
  * HF_CONTINUE or a drop. */
 HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *meta,
@@ -188,10 +208,9 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 						  const struct hf_search_step *step,
 						  struct hf_target *to)
 {
-	struct hf_flow flow = { .packet = &meta->packet,
-				.flow_hash = meta->flow_hash,
-				.backend_id = step->backend };
+	struct hf_flow flow = { .packet = &meta->packet, .flow_hash = meta->flow_hash };
 	const struct hf_outcome checked = hf_validate_unknown(meta);
+	__u32 id;
 
 	if (meta->hops)
 		hf_count(HF_COUNT_ENVELOPES_UNKNOWN);
@@ -206,9 +225,13 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 		to->peer = hf_defer_reject();
 		return to->peer ? hf_continue() : hf_drop(HF_COUNT_DROP_NO_BACKEND);
 	}
-	if (step->creates_pin)
+	id = hf_last_resort_of(meta, service, step);
+	if (id == HF_CLIENT_UNKNOWN)
+		return hf_client_unknown();
+	flow.backend_id = id;
+	if (step->creates_pin && id)
 		hf_create_pin(&flow);
-	*to = (struct hf_target){ .backend = step->backend,
+	*to = (struct hf_target){ .backend = id,
 				  .is_guess = true,
 				  .is_last_resort = !step->requests_return,
 				  .ttl = hf_final_ttl(step) };
@@ -341,7 +364,8 @@ HF_INLINE struct hf_outcome hf_handle_unknown(hf_context *ctx)
 						 : hf_find_target(ctx, meta, &to);
 	if (o.bits == hf_drop(HF_COUNT_DROP_STRAY).bits)
 		hf_report_stray(ctx);
-	return hf_should_continue(o) ? hf_send_to_target(ctx, c, meta, &to) : o;
+	return hf_should_continue(o) ? hf_send_to_target(ctx, c, meta, &to)
+				     : hf_hold_if_client_unknown(ctx, o);
 }
 
 #endif

@@ -86,6 +86,18 @@ static const struct {
 		.other = { SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   SWAP,   KEEP   },
 		.same  = { SWAP,   SWAP,   KEEP,   KEEP,   RENEW,  RENEW,  RENEW,  KEEP,   KEEP   },
 	},
+	/* A client uses several nodes at once, and they must agree on its backend. */
+	[HF_OFFER_CLIENT_RECORD] = {
+		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
+		.other = { SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP,   SWAP   },
+		.same  = { SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   RENEW,  SWAP,   KEEP   },
+	},
+	/* The data plane has reserved a cell for the client, by a tentative pin. */
+	[HF_OFFER_NEW_CLIENT] = {
+		/* pin:    none    tentat. closed  opening new     active  silent  record  listed */
+		.other = { SWAP,   SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
+		.same  = { SWAP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP,   KEEP   },
+	},
 	/* A list has the connection at another backend than the Maglev table. The listed socket may
 	 * be dead, so it replaces a pin for another backend only if that pin is refuted (see
 	 * hf_arbitrate()). */

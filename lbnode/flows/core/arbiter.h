@@ -51,6 +51,10 @@ enum hf_offer_kind {
 	/* A claim. This node has guessed where to send a packet, and the backend that has the
 	 * packet's connection has replied. flows/claims.c handles that reply. */
 	HF_OFFER_CLAIM,
+	/* A record of a sticky client that is active or has moved, and a client that no node knows
+	 * (client_records.c). */
+	HF_OFFER_CLIENT_RECORD,
+	HF_OFFER_NEW_CLIENT,
 	/* In the next four kinds, a backend's connection list has the connection. */
 
 	/* The connection is an exception to the Maglev table: its slot leads to another backend. So

@@ -84,11 +84,33 @@ static inline void hf_cell_mark_silent(struct hf_cell cell)
 		hf_pin_swap(cell.address, cell.pin, hf_pin_as_silent(cell.pin));
 }
 
+/* Returns the timeout of the sticky client whose pin this is, or 0 if it is a flow's. */
+static inline struct hf_ms hf_sharing_client_timeout(const struct hf_sharing *s, uint64_t key,
+						     uint64_t pin)
+{
+	const bool is_udp = hf_pin_state(pin) == HF_PIN_UDP || hf_pin_state(pin) == HF_PIN_UDP_NEW;
+
+	return is_udp && s->callbacks->client_timeout
+		       ? s->callbacks->client_timeout(s->context, key, hf_pin_backend(pin))
+		       : HF_MS(0);
+}
+
 /* Gives syncd a record of the pin, dated `age` ago. Returns false if syncd can't accept it now. */
 bool hf_cell_export(struct hf_sharing *sharing, struct hf_cell cell, struct hf_age age);
+/* Likewise, but the caller says whether the record is urgent, which syncd sends at once. */
+bool hf_cell_export_pin(struct hf_sharing *sharing, struct hf_cell cell, bool is_urgent,
+			struct hf_age age);
 /* Exports a local pin if that is due. Returns false if syncd has no capacity now. */
 bool hf_cell_export_if_due(struct hf_sharing *sharing, struct hf_cell cell);
 /* Likewise, but only if the pin's backend is not the Maglev table's, and not for a refresh. */
 bool hf_cell_export_if_exception(struct hf_sharing *sharing, struct hf_cell cell);
+
+/* The rules for sticky clients (client_records.c). */
+bool hf_cell_export_client_if_due(struct hf_sharing *sharing, struct hf_cell cell,
+				  struct hf_ms timeout);
+bool hf_is_client_record_void(const struct hf_record *record, struct hf_age age,
+			      struct hf_ms timeout);
+enum hf_offer_kind hf_classify_client_record(const struct hf_record *record, struct hf_age age,
+					     struct hf_ms timeout, bool has_same_backend);
 
 #endif

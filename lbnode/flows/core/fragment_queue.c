@@ -17,7 +17,8 @@ bool hf_fragment_queue_add(struct hf_fragment_queue *queue, const struct hf_held
 	if (queue->count == HF_FRAGMENT_QUEUE_MAX || fragment->length > sizeof(fragment->frame))
 		return false;
 	copy_fragment(&queue->waiting[queue->count].fragment, fragment);
-	queue->waiting[queue->count++].deadline = HF_MS(now.ms + HF_FRAGMENT_TIMEOUT_MS);
+	queue->waiting[queue->count++].deadline = HF_MS(
+		now.ms + (fragment->awaits_client ? HF_CLIENT_WAIT_MS : HF_FRAGMENT_TIMEOUT_MS));
 	return true;
 }
 

@@ -14,7 +14,9 @@
 
 /* Far above the delay between paths, far below a sender's timeout. */
 #define HF_FRAGMENT_TIMEOUT_MS 500
-#define HF_FRAGMENT_QUEUE_MAX  512 /* fragments; 1 MB in all */
+/* A sticky client's packet waits long enough for one more query (query_retries.h). */
+#define HF_CLIENT_WAIT_MS     950
+#define HF_FRAGMENT_QUEUE_MAX 512 /* fragments; 1 MB in all */
 
 struct hf_fragment_queue {
 	struct {

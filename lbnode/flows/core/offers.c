@@ -78,6 +78,8 @@ static const struct {
 	[HF_OFFER_REPLY] = { 0, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_CORRECTION] = { 0, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_CLAIM] = { 0, HF_ORIGIN_LOCAL, HF_DUE_FIRST },
+	[HF_OFFER_CLIENT_RECORD] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_RECORD, HF_DUE_NOTHING },
+	[HF_OFFER_NEW_CLIENT] = { HF_PIN_IDLE_NEW, HF_ORIGIN_LOCAL, HF_DUE_FIRST },
 	[HF_OFFER_EXCEPTION] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LIST, HF_DUE_NOTHING },
 	[HF_OFFER_TO_EXPORT] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
 	[HF_OFFER_AT_CHOICE] = { HF_PIN_IDLE_SILENT, HF_ORIGIN_LOCAL, HF_DUE_AGAIN },
@@ -221,15 +223,45 @@ static void backdate_replica(const struct hf_sharing *s, uint64_t flow_hash, str
 			    hf_pin_with_idle(cell.pin, MIN(idle, HF_IDLE_OVERDUE)));
 }
 
+static struct hf_ms client_timeout_of(const struct hf_sharing *s, const struct hf_record *record,
+				      uint16_t backend)
+{
+	return hf_sharing_client_timeout(s, hf_record_flow_hash(record),
+					 hf_pin(0, backend, record->key & HF_RECORD_STATE_MASK));
+}
+
+/* Imports the record of a sticky client. A client that this node has just placed or moved stays,
+ * since its own record will be newer. */
+static void import_client(struct hf_sharing *s, const struct hf_record *record, struct hf_age age,
+			  struct hf_ms timeout, bool has_same_backend)
+{
+	const struct hf_cell cell = hf_cell_find(s, hf_record_flow_hash(record));
+
+	if (hf_is_client_record_void(record, age, timeout) ||
+	    (hf_pin_state(cell.pin) == HF_PIN_UDP && hf_cell_get_info(s, cell).due == HF_DUE_FIRST))
+		return;
+	if (!offer_record(s, hf_classify_client_record(record, age, timeout, has_same_backend),
+			  record))
+		return;
+	s->counters[HF_SHARING_RECORDS_KEPT] += !cell.address;
+	backdate_replica(s, hf_record_flow_hash(record), age);
+}
+
 /* Makes a replica from another node's record, if the arbiter agrees. */
 void hf_sharing_import(struct hf_sharing *s, const struct hf_record *record, struct hf_age age)
 {
 	const struct hf_cell cell = hf_cell_find(s, hf_record_flow_hash(record));
 	const uint16_t recorded_backend =
 		s->callbacks->backend_by_identity(s->context, record->backend);
+	const struct hf_ms client_timeout = client_timeout_of(s, record, recorded_backend);
 	const enum hf_offer_kind kind = classify_record(s, record, age);
 	const struct hf_ms created = HF_MS(s->now.ms - age.tenths * 1000LL / HF_STAMPS_PER_SECOND);
 
+	if (client_timeout.ms) {
+		import_client(s, record, age, client_timeout,
+			      recorded_backend == hf_pin_backend(cell.pin));
+		return;
+	}
 	/* Ignore the record if the backends' lists show that the existing pin is right. */
 	if (cell.address && recorded_backend && recorded_backend != hf_pin_backend(cell.pin) &&
 	    s->callbacks->is_refuted &&
@@ -310,6 +342,24 @@ void hf_sharing_on_reply(struct hf_sharing *s, const struct hf_record *record, b
 	    hf_pin_is_closed(hf_sharing_lookup_pin(s, hf_record_flow_hash(record))))
 		return;
 	offer_record(s, was_guessed ? HF_OFFER_CORRECTION : HF_OFFER_REPLY, record);
+}
+
+bool hf_sharing_on_client_reply(struct hf_sharing *s, const struct hf_record *record,
+				struct hf_age age)
+{
+	const uint16_t backend = s->callbacks->backend_by_identity(s->context, record->backend);
+	const struct hf_ms timeout = client_timeout_of(s, record, backend);
+
+	if (!timeout.ms || hf_is_client_record_void(record, age, timeout) ||
+	    !s->callbacks->keeps_client(s->context, hf_record_flow_hash(record), backend))
+		return false;
+	s->counters[HF_SHARING_FLOWS_TOLD]++;
+	/* With offer_record(), a provisional record would not replace the reservation. */
+	hf_sharing_offer(s, &(struct hf_offer){ HF_OFFER_REPLY, hf_record_flow_hash(record),
+						backend, HF_PIN_UDP, HF_PINNED_LIST_UNKNOWN });
+	/* The record may be about to expire. */
+	hf_sharing_export_now(s, hf_record_flow_hash(record), s->now);
+	return true;
 }
 
 void hf_sharing_pin_tentative(struct hf_sharing *s, uint64_t flow_hash, uint16_t backend,

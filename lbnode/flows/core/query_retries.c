@@ -4,9 +4,8 @@
  * decides when to pin such a flow to a guessed backend. */
 #include "lbnode/flows/core/query_retries.h"
 
-/* Returns false if the queue is full. */
-static bool enqueue_retry(struct hf_query_retries *retries, const struct hf_flow_query *query,
-			  struct hf_ms now)
+bool hf_retries_enqueue(struct hf_query_retries *retries, const struct hf_flow_query *query,
+			struct hf_ms now)
 {
 	uint32_t at = (retries->first + retries->count) % HF_RETRIES_MAX_QUEUED;
 
@@ -30,12 +29,12 @@ bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flo
 
 	/* The flow may be on another node, so wait for its record until the last retry. */
 	if (may_be_elsewhere && query->attempts < limit) {
-		enqueue_retry(retries, query, now);
+		hf_retries_enqueue(retries, query, now);
 		return false;
 	}
 	/* Any other flow is pinned at its first query, provided that one retry can be queued to
 	 * check the guess. */
-	return may_be_elsewhere || (!query->attempts && enqueue_retry(retries, query, now));
+	return may_be_elsewhere || (!query->attempts && hf_retries_enqueue(retries, query, now));
 }
 
 bool hf_retries_dequeue(struct hf_query_retries *retries, struct hf_ms now,

@@ -43,6 +43,10 @@ struct hf_query_retries {
 	uint32_t first, count;
 };
 
+/* Queues a retry. Returns false if the queue is full. */
+bool hf_retries_enqueue(struct hf_query_retries *retries, const struct hf_flow_query *query,
+			struct hf_ms now);
+
 /* Handles a flow that no owner knows, and may queue a retry. Returns whether to pin the flow
  * now. */
 bool hf_retries_on_unknown(struct hf_query_retries *retries, const struct hf_flow_query *query,

@@ -92,9 +92,8 @@ bool hf_sharing_is_counted_here(const struct hf_sharing *s, uint32_t bucket, uin
 				 hf_shard_of(hf_pin_flow_hash(pin, bucket, s->bucket_count)));
 }
 
-/* Returns false if the record could not be given to syncd. An urgent record is flagged as an
- * exception, which syncd sends at once. */
-static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent, struct hf_age age)
+bool hf_cell_export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent,
+			struct hf_age age)
 {
 	const struct hf_record record = {
 		.key = flow_hash_of_cell(s, cell) | hf_pin_state(cell.pin) |
@@ -110,7 +109,7 @@ static bool export_pin(struct hf_sharing *s, struct hf_cell cell, bool is_urgent
 
 bool hf_cell_export(struct hf_sharing *s, struct hf_cell cell, struct hf_age age)
 {
-	return export_pin(s, cell, holds_exception(s, cell), age);
+	return hf_cell_export_pin(s, cell, holds_exception(s, cell), age);
 }
 
 /* Returns by how much to backdate the pin's record. Of two records the newer one wins, so a new
@@ -155,8 +154,12 @@ bool hf_cell_export_if_due(struct hf_sharing *s, struct hf_cell cell)
 {
 	const struct hf_export_info info = hf_cell_get_info(s, cell);
 	const enum hf_export_phase phase = phase_of_local_pin(info);
+	const struct hf_ms client_timeout =
+		hf_sharing_client_timeout(s, flow_hash_of_cell(s, cell), cell.pin);
 	bool is_exception;
 
+	if (client_timeout.ms)
+		return hf_cell_export_client_if_due(s, cell, client_timeout);
 	/* Shortly before the refresh, mark the pin as silent, to detect further packets. */
 	if (phase == HF_PHASE_MARK_DUE)
 		hf_cell_mark_silent(cell);
@@ -165,7 +168,7 @@ bool hf_cell_export_if_due(struct hf_sharing *s, struct hf_cell cell)
 	is_exception = holds_exception(s, cell);
 	if (phase == HF_PHASE_REFRESH_DUE && s->credit != HF_CREDIT_AMPLE && !is_exception)
 		return false;
-	if (!export_pin(s, cell, is_exception, age_of_record(cell.pin, info.due)))
+	if (!hf_cell_export_pin(s, cell, is_exception, age_of_record(cell.pin, info.due)))
 		return false;
 	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_NOTHING);
 	hf_cell_mark_silent(cell);
@@ -197,7 +200,7 @@ static void visit_imported(struct hf_sharing *s, struct hf_cell cell, struct hf_
 	if ((cell.pin & HF_PIN_IDLE_MASK) < HF_PIN_IDLE_SILENT)
 		hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_AGAIN);
 	else if (info.due && s->credit == HF_CREDIT_AMPLE &&
-		 export_pin(s, cell, false, HF_SILENT_AGE))
+		 hf_cell_export_pin(s, cell, false, HF_SILENT_AGE))
 		hf_cell_set_info(s, cell, HF_ORIGIN_RECORD, HF_DUE_NOTHING);
 }
 
@@ -233,7 +236,7 @@ static void visit_closed(struct hf_sharing *s, struct hf_cell cell, struct hf_ex
 		/* Export the end if other nodes have a record of the connection. If that fails, the
 		 * next visit tries again. */
 		if (before.due != HF_DUE_FIRST && before.origin != HF_ORIGIN_LIST &&
-		    !export_pin(s, cell, false, age_of_closed_record(s, before)))
+		    !hf_cell_export_pin(s, cell, false, age_of_closed_record(s, before)))
 			return;
 		/* The data plane no longer trusts a pin that is closed and silent
 		 * (hf_pin_is_obsolete()). */
@@ -409,10 +412,14 @@ void hf_sharing_export_now(struct hf_sharing *s, uint64_t flow_hash, struct hf_m
 
 	s->now = now;
 	if (hf_pin_state(cell.pin) == HF_PIN_UDP_NEW) {
-		export_pin(s, cell, true, YOUNG_FLOW_AGE);
+		hf_cell_export_pin(s, cell, true, YOUNG_FLOW_AGE);
 		return;
 	}
-	if (!cell.address || !export_pin(s, cell, true, HF_AGE(0)))
+	if (hf_sharing_client_timeout(s, flow_hash, cell.pin).ms) {
+		hf_cell_export_if_due(s, cell);
+		return;
+	}
+	if (!cell.address || !hf_cell_export_pin(s, cell, true, HF_AGE(0)))
 		return;
 	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_NOTHING);
 	hf_cell_mark_silent(cell);

@@ -66,6 +66,11 @@ struct hf_sharing_callbacks {
 	 * NULL. */
 	bool (*is_refuted)(void *context, uint64_t flow_hash, uint16_t pinned, uint16_t recorded,
 			   struct hf_age age);
+	/* For a pin in a state of UDP: returns the timeout of the sticky client that it is for, or
+	 * 0 if it is for a flow. May be NULL. */
+	struct hf_ms (*client_timeout)(void *context, uint64_t key, uint16_t backend);
+	/* For such a client: whether the backend keeps it. */
+	bool (*keeps_client)(void *context, uint64_t key, uint16_t backend);
 };
 
 /* A record that has arrived before this node knows its backend, because another node has got the
@@ -238,6 +243,16 @@ bool hf_sharing_add_foreign_flow(struct hf_sharing *sharing, uint64_t flow_hash,
  * flow's pin is only a guess, even if packets have arrived since. */
 void hf_sharing_on_reply(struct hf_sharing *sharing, const struct hf_record *record,
 			 bool was_guessed);
+
+/* The same for a sticky client. Returns false if the record is of no use: it is too old, or its
+ * backend is not known here or has released the client. */
+bool hf_sharing_on_client_reply(struct hf_sharing *sharing, const struct hf_record *record,
+				struct hf_age age);
+
+/* Gives a new client's pin the state HF_PIN_UDP, and returns whether it had to. */
+bool hf_sharing_confirm_client(struct hf_sharing *sharing, uint64_t key);
+/* Marks the client's pin, if there is one, as a packet would. */
+void hf_sharing_touch_client(struct hf_sharing *sharing, uint64_t key);
 
 /* Creates a tentative pin for a flow that no node knows. */
 void hf_sharing_pin_tentative(struct hf_sharing *sharing, uint64_t flow_hash, uint16_t backend,

@@ -106,22 +106,34 @@ static uint32_t choose_cycle_passes(const struct hf_sweeper *s)
 	return s->filter.sharing ? MIN(MAX(passes, 1), HF_SWEEP_CYCLE_MAX) : 1;
 }
 
+/* Returns how many of the timeout's step boundaries the clock has crossed in this pass. */
+static uint32_t count_steps(const struct hf_sweeper *s, struct hf_ms timeout, int64_t steps)
+{
+	return timeout.ms
+		       ? s->clock.ms * steps / timeout.ms - s->clock_before.ms * steps / timeout.ms
+		       : 0;
+}
+
+uint32_t hf_sweeper_client_steps(const struct hf_sweeper *s, struct hf_ms timeout)
+{
+	return count_steps(s, timeout, HF_CLIENT_STEPS);
+}
+
 /* Advances the sweeper's clock, but by two passes at most, so that a stall of lbnode expires no
  * pins. Then works out, for each kind of timeout, how many step boundaries the clock has
  * crossed. */
-static void begin_pass(struct hf_sweeper *s, struct hf_ms now)
+static void begin_pass(struct hf_sweeper *s, struct hf_ms now,
+		       const struct hf_sweep_callbacks *callbacks)
 {
-	const int64_t before = s->clock.ms;
-
+	s->clock_before = s->clock;
 	s->clock.ms += MIN(now.ms - s->pass_began.ms, 2 * HF_SWEEP_PASS_MS);
 	s->pass_began = now;
-	for (int kind = 0; kind < HF_SWEEP_TIMEOUT_KINDS; kind++) {
-		int64_t timeout = s->timeout[kind].ms;
-		int64_t steps = steps_in_timeout(kind);
-
-		s->steps[kind] =
-			timeout ? s->clock.ms * steps / timeout - before * steps / timeout : 0;
-	}
+	for (int kind = 0; kind < HF_SWEEP_TIMEOUT_KINDS; kind++)
+		s->steps[kind] = count_steps(s, s->timeout[kind], steps_in_timeout(kind));
+	s->has_client_step =
+		callbacks->has_client_step && callbacks->has_client_step(callbacks->context);
+	s->visits_all = callbacks->has_client_step &&
+			(s->has_client_step || s->steps[HF_PIN_UDP] || s->steps[HF_SWEEP_REPLICA]);
 	s->is_under_pressure = hf_sweeper_is_under_pressure(s);
 	if (!s->pass_in_cycle)
 		s->cycle_passes = choose_cycle_passes(s);
@@ -158,11 +170,10 @@ static int timeout_kind_of(const struct hf_sweeper *s, uint64_t pin, bool is_rep
 	return hf_pin_state(pin);
 }
 
-/* Returns the pin with this pass's steps added to its idle count, or 0 if it has timed out. */
-static uint64_t raise_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
+/* Returns the pin with the steps added to its idle count, or 0 if it has timed out. */
+static uint64_t raise_idle(uint64_t pin, int kind, uint32_t steps)
 {
 	uint64_t idle = pin & HF_PIN_IDLE_MASK, end = HF_PIN_IDLE_EXPIRED;
-	uint32_t steps = s->steps[kind];
 
 	/* A replica at idle count 0 stays there, so that the visit() callback sees that a packet
 	 * has arrived. */
@@ -209,7 +220,26 @@ static uint64_t advance_idle(const struct hf_sweeper *s, uint64_t pin, int kind)
 	if (is_newly_established(pin) ||
 	    ((pin & HF_PIN_IDLE_MASK) == HF_PIN_IDLE_NEW && is_unconfirmed(pin)))
 		return hf_pin_armed(pin);
-	return raise_idle(s, pin, kind);
+	return raise_idle(pin, kind, s->steps[kind]);
+}
+
+/* The same for the confirmed pin of a sticky client. A replica has twice the steps of another pin,
+ * and lasts no longer than its record. */
+static uint64_t age_client(const struct hf_sweeper *s, uint64_t pin, bool is_replica,
+			   struct hf_client_ageing client)
+{
+	const uint32_t steps = hf_sweeper_client_steps(s, client.timeout);
+
+	if (client.awaits_export)
+		return pin;
+	if (is_newly_established(pin))
+		return hf_pin_armed(pin);
+	if (!is_replica)
+		return raise_idle(pin, HF_PIN_UDP, steps);
+	return raise_idle(pin, HF_SWEEP_REPLICA,
+			  client.timeout.ms < s->timeout[HF_SWEEP_REPLICA].ms
+				  ? 2 * steps
+				  : s->steps[HF_SWEEP_REPLICA]);
 }
 
 /* Returns the pin as it must be after this pass, or 0 to remove it. */
@@ -219,8 +249,16 @@ static uint64_t age_pin(const struct hf_sweeper *s, const struct hf_sweep_callba
 	const bool is_replica = callbacks->is_replica &&
 				callbacks->is_replica(callbacks->context, at.bucket, at.cell, pin);
 	const int kind = timeout_kind_of(s, pin, is_replica);
+	const struct hf_client_ageing client =
+		callbacks->client_ageing
+			? callbacks->client_ageing(callbacks->context, at.bucket, pin)
+			: (struct hf_client_ageing){ 0 };
 	uint64_t next;
 
+	if (client.is_released)
+		return 0;
+	if (client.timeout.ms && hf_pin_state(pin) == HF_PIN_UDP)
+		return age_client(s, pin, is_replica, client);
 	if (is_to_confirm(pin)) {
 		/* A tentative pin is a guess, which further packets normally confirm. While it must
 		 * stay tentative, arm it again, so that these packets can't confirm it later. */
@@ -313,11 +351,12 @@ static void visit_all_pins(struct hf_sweeper *s, uint32_t first, uint32_t end,
 	}
 }
 
-static void visit_filtered_pins(struct hf_sweeper *s, uint32_t first, uint32_t end,
-				const struct hf_sweep_callbacks *callbacks)
+static void visit_due_pins(struct hf_sweeper *s, uint32_t first, uint32_t end,
+			   const struct hf_sweep_callbacks *callbacks)
 {
 	uint32_t cells[HF_PAGE_CELLS];
-	const uint32_t count = hf_visit_filter_run(&s->filter, first, end, cells);
+	const uint32_t count = s->visits_all ? find_used_cells(s, first, end, cells)
+					     : hf_visit_filter_run(&s->filter, first, end, cells);
 
 	for (uint32_t i = 0; i < count; i++)
 		visit_pin(s, position_of(cells[i]), callbacks);
@@ -330,7 +369,7 @@ static void sweep_page(struct hf_sweeper *s, uint32_t first, uint32_t end,
 	if (first / HF_PAGE_BUCKETS % s->cycle_passes == s->pass_in_cycle)
 		visit_all_pins(s, first, end, callbacks);
 	else
-		visit_filtered_pins(s, first, end, callbacks);
+		visit_due_pins(s, first, end, callbacks);
 	if (s->does_pass_count)
 		hf_running_counts_add(&s->running, &s->buckets[first], end - first);
 }
@@ -388,7 +427,7 @@ bool hf_sweeper_sweep_slice(struct hf_sweeper *s, struct hf_ms now,
 	const uint32_t end = MIN(s->next_bucket + slice_size(s), s->bucket_count);
 
 	if (s->next_bucket == 0)
-		begin_pass(s, now);
+		begin_pass(s, now, callbacks);
 	if (s->cycle_passes > 1)
 		update_filter(s, now);
 	while (s->next_bucket < end) {

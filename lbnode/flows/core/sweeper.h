@@ -50,6 +50,16 @@
 /* The timeout for HF_SWEEP_PRESSURE, unless that of established connections is shorter. */
 #define HF_PRESSURE_TIMEOUT_MS 300000
 
+/* A sticky client's timeout is divided into this many steps. Its pin lasts for five to seven. */
+#define HF_CLIENT_STEPS 5
+
+/* How the pin of a sticky client ages. */
+struct hf_client_ageing {
+	struct hf_ms timeout; /* 0: the pin is not a client's */
+	bool is_released;     /* its backend no longer keeps it */
+	bool awaits_export;   /* it does not age before other nodes know that it is active */
+};
+
 /* The callbacks that the sweeper needs from its caller. */
 struct hf_sweep_callbacks {
 	/* Whether the backend's pins are to be removed. */
@@ -67,6 +77,10 @@ struct hf_sweep_callbacks {
 	 * have a pin for a flow, only one does. If NULL, none is included. */
 	bool (*is_counted)(void *context, uint32_t bucket, uint32_t position, uint64_t pin);
 	void *context;
+	/* Both are NULL unless there are sticky clients. The second returns whether this pass has a
+	 * step for any of their timeouts. */
+	struct hf_client_ageing (*client_ageing)(void *context, uint32_t bucket, uint64_t pin);
+	bool (*has_client_step)(void *context);
 };
 
 struct hf_sweeper {
@@ -79,9 +93,12 @@ struct hf_sweeper {
 	/* What this pass adds to the idle counts, for each kind of timeout. */
 	uint32_t steps[HF_SWEEP_TIMEOUT_KINDS];
 	bool is_under_pressure; /* the table was overfull at the start of this pass */
+	/* This pass has a step for some sticky clients. The filter can't tell their pins from those
+	 * of UDP flows, so all pins are visited when either age. */
+	bool has_client_step, visits_all;
 	/* The time by which pins age. It leaves out long stalls of lbnode, so that they expire no
 	 * pins. */
-	struct hf_ms clock;
+	struct hf_ms clock, clock_before; /* in this pass, and in the last */
 	struct hf_ms pass_began;
 	/* The caller sets `filter.sharing`. While that is NULL, each pass visits all pins. */
 	struct hf_visit_filter filter;
@@ -110,6 +127,9 @@ bool hf_sweeper_tick(struct hf_sweeper *sweeper, struct hf_ms now,
 /* Sweeps the next slice, whether it is due or not. Returns true if a pass has ended. */
 bool hf_sweeper_sweep_slice(struct hf_sweeper *sweeper, struct hf_ms now,
 			    const struct hf_sweep_callbacks *callbacks);
+
+/* Returns what this pass adds to the idle count of a sticky client with this timeout. */
+uint32_t hf_sweeper_client_steps(const struct hf_sweeper *sweeper, struct hf_ms timeout);
 
 /* Returns the time between two slices. */
 struct hf_ms hf_sweeper_slice_interval(const struct hf_sweeper *sweeper);

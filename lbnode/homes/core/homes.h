@@ -33,6 +33,7 @@ struct hf_pool_homes {
 	struct hf_slot *slots; /* the installed table, owned by the caller; NULL: none */
 	uint32_t size;
 	bool has_client_affinity; /* the client's address selects the slot, not the flow hash */
+	uint32_t client_tag;	  /* bpf/maps/client_pin.h; 0: nodes do not remember clients */
 	bool has_tcp;		  /* the pool has a stateful TCP service */
 	bool can_have_homes;	  /* the configuration and the services allow homes */
 	/* Some slot has a home now, so connections without pins may exist. */

@@ -18,6 +18,7 @@
 
 #include <errno.h>
 
+#include "lbnode/bpf/maps/client_pin.h"
 #include "lbnode/bpf/maps/service_table.h"
 #include "lib/base/array.h"
 #include "lib/packet/flow_hash.h"
@@ -27,11 +28,11 @@
 #define WATCHED_TUPLES_MAX 262144
 
 /* Returns whether the pool uses homes, or may have to: `old_services`, the previous service table,
- * is set while a service changes its pool. */
+ * is set while a service changes its pool. Lists also keep sticky clients active. */
 static bool pool_needs_lists(const struct hf_all_homes *homes, uint16_t pool)
 {
 	return homes->old_services || homes->pool[pool].has_any_home ||
-	       homes->pool[pool].can_have_homes;
+	       homes->pool[pool].can_have_homes || homes->pool[pool].client_tag;
 }
 
 /* Returns whether the backend is in pools, and none of them uses homes. */
@@ -146,6 +147,20 @@ static void store_always_pinned(struct hf_list_import *import, struct hf_listed_
 		hf_conn_list_add(&import->always_pinned_conns, entry);
 }
 
+/* An open connection keeps its sticky client active, even without packets. */
+static void touch_client(const struct hf_list_import *import, const struct hf_service *s,
+			 const struct hf_packet *flow)
+{
+	const uint32_t tag = import->homes->pool[s->pool].client_tag;
+
+	if (tag)
+		hf_sharing_touch_client(import->sharing,
+					hf_client_key(hf_slot_hash(hf_client_affinity_hash(
+							      flow->source, s->client_bits,
+							      import->homes->flow_key)),
+						      tag));
+}
+
 /* Classifies and stores one connection of the service `s`. Returns false if the quota or the memory
  * is exhausted. */
 static bool add_connection(struct hf_list_import *import, const struct hf_service *s,
@@ -170,6 +185,7 @@ static bool add_connection(struct hf_list_import *import, const struct hf_servic
 		      !hf_all_homes_may_serve_pool(homes, s->pool, import->backend)))
 		return true;
 	import->result.connections++;
+	touch_client(import, s, &reported->flow);
 	hf_listed_drains_add(&import->result.drains, s,
 			     hf_memberships_find(homes->memberships, s->pool, import->backend));
 	if (import->backend != old_home && !homes->pool[s->pool].has_any_home &&

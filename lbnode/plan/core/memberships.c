@@ -112,7 +112,7 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	const bool is_new = !membership || membership->state != HF_IN_POOL_DRAINING;
 	bool has_changed;
 
-	m->has_down_elsewhere |= drain->is_down_elsewhere;
+	m->has_used_elsewhere |= drain->is_used_elsewhere;
 	if (!membership)
 		return !hf_memberships_add(m, drain);
 	/* Each round of the other nodes' reports extends drains to one common time. So this drain
@@ -121,31 +121,33 @@ bool hf_memberships_extend_drain(struct hf_memberships *m, const struct hf_membe
 	if (!is_new && membership->drain_end.ms == drain->drain_end.ms)
 		return false;
 	has_changed = is_new || membership->is_overdue ||
+		      membership->is_used_elsewhere != drain->is_used_elsewhere ||
 		      membership->is_down_elsewhere != drain->is_down_elsewhere;
 	membership->state = HF_IN_POOL_DRAINING;
 	membership->is_overdue = false;
 	membership->drain_end = drain->drain_end;
+	membership->is_used_elsewhere = drain->is_used_elsewhere;
 	membership->is_down_elsewhere = drain->is_down_elsewhere;
 	return has_changed;
 }
 
-/* Clears `is_down_elsewhere` for the backends that no node reports any more, whose drains were
- * therefore not extended to `until`. Returns how many it has cleared. */
+/* Clears what other nodes have said about the backends that no node reports any more, whose drains
+ * were therefore not extended to `until`. Returns how many it has cleared. */
 uint32_t hf_memberships_expire_down_elsewhere(struct hf_memberships *m, struct hf_ms until)
 {
 	uint32_t count = 0;
 
-	if (!m->has_down_elsewhere)
+	if (!m->has_used_elsewhere)
 		return 0;
-	m->has_down_elsewhere = false;
+	m->has_used_elsewhere = false;
 	for (uint32_t i = 1; i <= m->count; i++) {
 		struct hf_membership *membership = &m->all[i];
 
-		if (membership->is_down_elsewhere && membership->drain_end.ms != until.ms) {
-			membership->is_down_elsewhere = false;
+		if (membership->is_used_elsewhere && membership->drain_end.ms != until.ms) {
+			membership->is_used_elsewhere = membership->is_down_elsewhere = false;
 			count++;
 		}
-		m->has_down_elsewhere |= membership->is_down_elsewhere;
+		m->has_used_elsewhere |= membership->is_used_elsewhere;
 	}
 	return count;
 }
@@ -187,26 +189,62 @@ static void keep_listed_drain(struct hf_membership *drain, const struct hf_membe
 	}
 }
 
-/* `old_set` is NULL if `timeouts.drain` limits all drains. */
+/* Whether a drained backend may keep its sticky clients for a while. Not if it fails its check or
+ * goes away: a drain that expires by itself is that of a shutdown, and a Kubernetes worker is
+ * listed as drained when its pods terminate. */
+static bool is_orderly_drain(const struct hf_backend_status *u, const struct hf_config *config)
+{
+	if (!hf_verdict_is_up(&u->verdict) && !hf_verdict_awaits_first_result(&u->verdict))
+		return false;
+	if (u->member.is_drained && config->is_for_kubernetes)
+		return false;
+	return !u->override.is_automatic || !u->override.expires.tenths;
+}
+
+/* Decides whether the backend keeps its sticky clients. A drain keeps them for `timeout_ms` from
+ * its start. A drain by the pool's list has no start, so it counts from when this node first saw
+ * it. */
+static void decide_on_clients(struct hf_membership *m, const struct hf_membership *old,
+			      const struct hf_backend_status *u, const struct hf_config *config,
+			      uint32_t timeout_ms, struct hf_ms now)
+{
+	if (u->state != HF_USABLE_DRAINED) {
+		/* Not a backup or a standby that is no longer needed. */
+		m->keeps_clients = !hf_backend_is_out_of_service(u) &&
+				   !(hf_backend_is_spare(u) && u->full_weight);
+		return;
+	}
+	if (old && old->clients_end.ms)
+		m->clients_end = old->clients_end;
+	else if (u->reason == HF_REASON_OVERRIDE)
+		m->clients_end.ms = m->drain_end.ms - config->timeouts.drain_ms + timeout_ms;
+	else
+		m->clients_end.ms = now.ms + timeout_ms;
+	m->keeps_clients = timeout_ms && now.ms < m->clients_end.ms && is_orderly_drain(u, config);
+}
+
 static int add_pool(struct hf_memberships *m, const struct hf_memberships *old_set,
-		    const struct hf_plan_pool *pool, uint16_t pool_id,
-		    const struct hf_backends *backends, struct hf_ms now)
+		    const struct hf_config *config, const struct hf_plan_pool *pool,
+		    uint16_t pool_id, const struct hf_backends *backends, struct hf_ms now)
 {
 	int err = 0;
 
 	for (uint32_t i = 0; i < pool->backend_count && !err; i++) {
 		const struct hf_backend_status *u = &pool->backends[i];
 		struct hf_membership membership = membership_of(u, now);
+		const struct hf_membership *old;
 
 		membership.pool = pool_id;
 		membership.backend = hf_backends_id(backends, u->member.identity);
 		/* Skip a backend that has no id any more, because it has finished draining. */
 		if (membership.backend == HF_NO_BACKEND)
 			continue;
-		if (old_set && u->state == HF_USABLE_DRAINED && !u->resets_connections)
-			keep_listed_drain(&membership,
-					  hf_memberships_find(old_set, pool_id, membership.backend),
-					  now);
+		old = hf_memberships_find(old_set, pool_id, membership.backend);
+		if (!config->timeouts.drain_limit_ms && u->state == HF_USABLE_DRAINED &&
+		    !u->resets_connections)
+			keep_listed_drain(&membership, old, now);
+		decide_on_clients(&membership, old, u, config,
+				  hf_config_client_timeout_ms(pool->config), now);
 		err = hf_memberships_add(m, &membership);
 	}
 	return err;
@@ -220,7 +258,8 @@ static int carry_over_membership(struct hf_memberships *m, const struct hf_membe
 	struct hf_membership copy = *old;
 
 	copy.pool = successor;
-	copy.is_in_plan = false;
+	copy.is_in_plan = copy.keeps_clients = false;
+	copy.clients_end.ms = 0;
 	/* A Kubernetes worker that has left the pool no longer answers UDP for its services. */
 	copy.has_no_udp_server |= is_kubernetes_worker;
 	if (hf_membership_is_in_use(&copy)) {
@@ -319,8 +358,8 @@ static void mark_stopped(struct hf_memberships *m, const struct hf_plan_pool *po
 	}
 }
 
-/* Sets `new_since` for the memberships that `old_set` lacks, and retains what was written for the
- * others. Nothing counts as new in a node's first plan. */
+/* Sets `new_since` for the memberships that `old_set` lacks, and retains what was written and
+ * counted for the others. Nothing counts as new in a node's first plan. */
 static void compare_with_old_set(struct hf_memberships *m, const struct hf_memberships *old_set,
 				 struct hf_ms now)
 {
@@ -330,6 +369,10 @@ static void compare_with_old_set(struct hf_memberships *m, const struct hf_membe
 			hf_memberships_find(old_set, membership->pool, membership->backend);
 
 		membership->written_state_plus_1 = old ? old->written_state_plus_1 : 0;
+		if (old) {
+			membership->clients = old->clients;
+			membership->running_clients = old->running_clients;
+		}
 		if (old && !hf_membership_has_left(old))
 			membership->new_since = old->new_since;
 		else if (membership->is_in_plan)
@@ -348,15 +391,15 @@ int hf_memberships_apply(struct hf_memberships *m, const struct hf_plan *plan,
 			 const struct hf_pool_successor *successors, uint32_t successor_count,
 			 struct hf_ms now)
 {
-	struct hf_memberships rebuilt = { .has_down_elsewhere = m->has_down_elsewhere,
+	struct hf_memberships rebuilt = { .has_used_elsewhere = m->has_used_elsewhere,
 					  .is_cut_off = m->is_cut_off };
 	int64_t until = now.ms + plan->config->timeouts.drain_ms;
 	uint32_t first_successor[HF_MAX_POOLS]; /* by pool id: its first index in `successors` */
 	int err = 0;
 
 	for (uint32_t i = 0; i < plan->config->pool_count && !err; i++)
-		err = add_pool(&rebuilt, plan->config->timeouts.drain_limit_ms ? NULL : m,
-			       &plan->pools[i], pool_ids[i], backends, now);
+		err = add_pool(&rebuilt, m, plan->config, &plan->pools[i], pool_ids[i], backends,
+			       now);
 	for (uint32_t i = 0; i < HF_MAX_POOLS; i++)
 		first_successor[i] = successor_count;
 	/* Go backwards, so that each pool ends up with its lowest index. */
@@ -389,7 +432,13 @@ bool hf_memberships_end_drains(struct hf_memberships *m, struct hf_ms now)
 	for (uint32_t i = 1; i <= m->count; i++) {
 		struct hf_membership *drain = &m->all[i];
 
-		if (drain->state != HF_IN_POOL_DRAINING || now.ms < drain->drain_end.ms)
+		if (drain->state != HF_IN_POOL_DRAINING)
+			continue;
+		if (drain->keeps_clients && now.ms >= drain->clients_end.ms) {
+			drain->keeps_clients = false;
+			has_changed = true;
+		}
+		if (now.ms < drain->drain_end.ms)
 			continue;
 		has_changed |= !drain->is_overdue;
 		drain->is_overdue = true;

@@ -26,6 +26,11 @@
  * for a node that starts to fetch a list of its own. */
 #define HF_LISTED_DRAIN_MS 300000
 
+struct hf_client_count {
+	uint32_t pins;
+	uint32_t counted; /* those that this node includes in the cluster's count */
+};
+
 struct hf_membership {
 	uint16_t pool, backend; /* ids of the pool and of the backend */
 	enum hf_pool_member_state state;
@@ -43,6 +48,14 @@ struct hf_membership {
 	/* For a backend that drains here, but is still in the pool on another node: that node finds
 	 * it down. */
 	bool is_down_elsewhere;
+	/* For such a backend: another node still has it in the pool. */
+	bool is_used_elsewhere;
+	/* The backend's sticky clients stay with it. For a draining one, until `clients_end`. */
+	bool keeps_clients;
+	struct hf_ms clients_end;
+	/* For the caller, who counts the sticky clients: those of the last cycle of the sweeper,
+	 * and of the current one. They survive hf_memberships_apply(). */
+	struct hf_client_count clients, running_clients;
 	/* The current plan lists the backend in this pool. */
 	bool is_in_plan;
 	/* For the caller, who writes states into the data plane: what it has written there, plus 1;
@@ -79,13 +92,32 @@ hf_membership_dataplane_state(const struct hf_membership *membership)
 	return membership->state;
 }
 
+/* Returns whether the backend's sticky clients must leave it. */
+static inline bool hf_membership_releases_clients(const struct hf_membership *membership)
+{
+	return hf_membership_dataplane_state(membership) >= HF_IN_POOL_DOWN ||
+	       !(membership->keeps_clients || membership->is_used_elsewhere);
+}
+
+/* Returns the value for the data plane's map `standings`. */
+static inline uint32_t hf_membership_dataplane_entry(const struct hf_membership *membership,
+						     bool is_pool_sticky)
+{
+	const enum hf_pool_member_state state = hf_membership_dataplane_state(membership);
+
+	return is_pool_sticky && state < HF_IN_POOL_DOWN &&
+			       hf_membership_releases_clients(membership)
+		       ? state | HF_RELEASES_CLIENTS
+		       : state;
+}
+
 /* All memberships, in one linked list for each backend. Zero-initialize it. */
 struct hf_memberships {
 	struct hf_membership *all; /* index 0 is unused */
 	uint32_t count, capacity;
 	struct hf_hash_table index; /* of `all`, by pool and backend */
 	bool has_new;		    /* some membership may have `new_since` set */
-	bool has_down_elsewhere;    /* some membership may have `is_down_elsewhere` set */
+	bool has_used_elsewhere;    /* some membership may have `is_used_elsewhere` set */
 	/* Set by the caller: no other node can be told of a new backend, so new flows avoid it. */
 	bool is_cut_off;
 	uint32_t first[HF_MAX_BACKENDS]; /* by backend id: index of its first membership; 0: none */
@@ -119,13 +151,14 @@ int hf_memberships_add(struct hf_memberships *memberships, const struct hf_membe
 bool hf_memberships_extend_drain(struct hf_memberships *memberships,
 				 const struct hf_membership *drain);
 
-/* Clears `is_down_elsewhere` for the backends that no node reports any more. Call it after
- * extending the drains of all reported backends to `until`; the others are recognized by their
- * different `drain_end`. Returns how many flags it has cleared. */
+/* Clears `is_used_elsewhere` and `is_down_elsewhere` for the backends that no node reports any
+ * more. Call it after extending the drains of all reported backends to `until`; the others are
+ * recognized by their different `drain_end`. Returns for how many it has cleared them. */
 uint32_t hf_memberships_expire_down_elsewhere(struct hf_memberships *memberships,
 					      struct hf_ms until);
 
-/* Ends the drains whose time is up, or marks them as overdue. Returns whether a state changed. */
+/* Ends the drains whose time is up, or marks them as overdue, or releases their clients. Returns
+ * whether a state changed. */
 bool hf_memberships_end_drains(struct hf_memberships *memberships, struct hf_ms now);
 
 /* Removes the backend from all pools. Call it before its id is reused. */

@@ -16,10 +16,12 @@
 #include <stdlib.h>
 #include <string.h>
 
+#include "lbnode/bpf/maps/client_pin.h"
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/bpf/maps/service_key.h"
 #include "lbnode/plan/core/choices.h"
 #include "lbnode/plan/core/filters.h"
+#include "lib/base/mix.h"
 #include "lib/packet/flow_hash.h"
 #include "lib/packet/returns.h"
 #include "lib/packet/tunnel.h"
@@ -296,6 +298,14 @@ void hf_slots_fill(struct hf_slot *slots, const uint16_t *choices, const struct 
 		slots[i].previous = old_slots[i].backend;
 		slots[i].flags |= HF_SLOT_RECENTLY_CHANGED;
 	}
+}
+
+/* The tag does not depend on the table's size, so that clients stay when that changes. */
+uint32_t hf_client_tag_of_pool(const struct hf_config_pool *pool)
+{
+	return hf_config_client_timeout_ms(pool)
+		       ? (hf_text_hash(pool->name) & HF_CLIENT_TAG_MASK) ?: 1
+		       : 0;
 }
 
 static uint8_t encapsulation_of(const struct hf_backend_info *info)

@@ -71,6 +71,9 @@ struct hf_backend hf_backend_entry(const struct hf_backend_info *info,
  * backend's agent. */
 void hf_backend_entry_update(struct hf_backend *entry, const struct hf_backend_info *info);
 
+/* Returns the tag in the keys of the pool's clients, the same on all nodes; 0: it is not sticky. */
+uint32_t hf_client_tag_of_pool(const struct hf_config_pool *pool);
+
 /* Returns the number of buckets of a flow table for `flows` flows. */
 uint32_t hf_flow_buckets(uint32_t flows);
 

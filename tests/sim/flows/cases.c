@@ -487,7 +487,7 @@ int main(int argc, char **argv)
 	const unsigned long rounds = argc > 2 ? strtoul(argv[2], NULL, 10) : 1;
 	uint32_t chosen = 0, passed = 0;
 
-	make_tuples();
+	make_tuples(false);
 	start_trace();
 	for (size_t i = 0; i < sizeof(cases) / sizeof(*cases); i++) {
 		if (name[0] && strcmp(name, cases[i].name) != 0)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* Clients of every kind. They keep to their schedule even if their connection has broken, so that
  * all ways see the same connections. */
+#include <sys/param.h>
+
 #include "lib/packet/flow_hash.h"
 #include "tests/sim/flows/world.h"
 
@@ -17,6 +19,8 @@ static const struct habit {
 
 static uint64_t digests[TUPLES];
 static uint32_t sources[TUPLES];
+static uint16_t ports[TUPLES];
+static bool has_sticky_tuples;
 static struct hf_conn_list tuples; /* by digest: a tuple's number, in place of the idle time */
 
 bool is_udp(uint32_t client_or_tuple)
@@ -28,7 +32,7 @@ struct hf_packet flow_of(uint32_t tuple)
 {
 	return (struct hf_packet){ .source = { tuple < TUPLES ? sources[tuple] : ~tuple },
 				   .destination = { VIP },
-				   .source_port = htons(40000),
+				   .source_port = htons(tuple < TUPLES ? ports[tuple] : 40000),
 				   .destination_port = htons(1 + tuple % SERVICES),
 				   .protocol = is_udp(tuple) ? IPPROTO_UDP : IPPROTO_TCP,
 				   .family = 4 };
@@ -47,21 +51,65 @@ uint32_t tuple_of(uint64_t digest)
 	return tuple->idle_ms;
 }
 
-/* Flow tables are smaller than real ones, so only some pins tell their whole digest. */
-void make_tuples(void)
+uint32_t slot_hash_of(uint32_t tuple)
 {
-	for (uint32_t i = 0, source = 0x64400000; i < TUPLES; source++) {
-		struct hf_packet p;
-		uint64_t digest;
+	return hf_slot_hash(has_sticky_tuples ? hf_client_affinity_hash(flow_of(tuple).source, 32,
+									(struct hf_sip_key){ 0, 0 })
+					      : digests[tuple]);
+}
 
-		sources[i] = htonl(source);
-		p = flow_of(i);
-		digest = digests[i] = hf_flow_hash(&p, (struct hf_sip_key){ 0, 0 });
-		if (hf_pin_flow_hash(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
-				     hf_primary_bucket(digest, BUCKETS),
-				     BUCKETS) == (digest & HF_FLOW_HASH_MASK))
-			hf_conn_list_add(&tuples,
-					 (struct hf_listed_conn){ digest >> 8, .idle_ms = i++ });
+/* Flow tables are smaller than real ones, so only some pins tell their whole digest. Returns false
+ * for any other. */
+static bool add_digest(uint64_t digest, uint32_t number)
+{
+	return hf_pin_flow_hash(hf_pin(digest, 1, HF_PIN_ESTABLISHED),
+				hf_primary_bucket(digest, BUCKETS),
+				BUCKETS) == (digest & HF_FLOW_HASH_MASK) &&
+	       hf_conn_list_add(&tuples, (struct hf_listed_conn){ digest >> 8, .idle_ms = number });
+}
+
+static bool add_tuple(uint32_t tuple)
+{
+	const struct hf_packet p = flow_of(tuple);
+
+	digests[tuple] = hf_flow_hash(&p, (struct hf_sip_key){ 0, 0 });
+	return add_digest(digests[tuple], tuple);
+}
+
+static bool add_visitor(uint32_t client)
+{
+	bool is_added = true;
+
+	for (uint16_t pool = 0; pool < POOLS && is_added; pool++)
+		is_added = add_digest(key_of_visitor(client, pool), TUPLES + client * POOLS + pool);
+	return is_added;
+}
+
+/* Tuples differ by their addresses or, for one visitor, by their ports. */
+void make_tuples(bool are_sticky)
+{
+	uint16_t last_port[CLIENTS] = { 0 };
+	uint32_t source = 0x64400000;
+
+	if (tuples.count && are_sticky == has_sticky_tuples)
+		return;
+	free_tuples();
+	has_sticky_tuples = are_sticky;
+	for (uint32_t i = 0; i < TUPLES; i++) {
+		const uint32_t visitor = are_sticky ? visitor_of(i) : i;
+
+		ports[i] = 40000;
+		sources[i] = sources[visitor];
+		if (visitor == i) {
+			do
+				sources[i] = htonl(source++);
+			while (!(are_sticky ? add_visitor(i) : add_tuple(i)));
+		}
+		if (are_sticky) {
+			do
+				ports[i] = ++last_port[visitor];
+			while (!add_tuple(i));
+		}
 	}
 }
 
@@ -118,6 +166,7 @@ static void send_packet(struct packet packet)
 			     (c->has_moved || route_tuple(c->tuple) != c->via);
 	if (to && to == c->at) {
 		take_packet(to, &packet);
+		note_activity(packet.client);
 		c->was_shared = c->was_shared || has_record(c);
 	} else if (to && !ends_connection_anyway(&packet)) {
 		if (!is_meant_to_move(packet.client))
@@ -126,15 +175,48 @@ static void send_packet(struct packet packet)
 	}
 }
 
+/* Returns a bit for each backend for which some node has a pin of an open flow of this tuple. */
+static uint32_t find_open_pins(uint32_t tuple)
+{
+	uint32_t backends = 0;
+
+	for (const struct node *n = w.nodes; n < w.nodes + w.node_count; n++) {
+		const uint64_t pin = n->state == NODE_OFF ? 0 : pin_of(n, tuple);
+
+		if (pin && !hf_pin_is_closed(pin) && hf_pin_state(pin) != HF_PIN_EMBRYONIC)
+			backends |= 1U << backend_of_id(n, hf_pin_backend(pin));
+	}
+	return backends;
+}
+
+/* lbnode holds a packet while it asks for the visitor. That is like a repetition soon after. */
+static void wait_for_query(struct client *c, uint16_t before)
+{
+	c->held_since = c->held_since ?: w.turn;
+	must(w.turn - MAX(c->held_since, w.last_outage) < SECONDS(3) || w.down,
+	     "a sticky client waits only briefly");
+	c->at = before;
+	c->state = c->state == SYN_LOST ? SYN_LOST : HELD;
+	c->next = w.turn + 2;
+}
+
 void send_first_packet(uint32_t client)
 {
 	const struct packet packet = next_packet(client, HF_TCP_SYN);
 	struct client *c = &w.client[client];
 	const uint16_t before = c->at;
+	const uint32_t open_pins = find_open_pins(c->tuple);
 
 	c->began = w.turn;
 	c->via = route_tuple(c->tuple);
 	c->at = carry_packet(route_tuple(c->tuple), &packet);
+	if (!c->at && w.way == BY_AFFINITY) {
+		wait_for_query(c, before);
+		return;
+	}
+	c->held_since = 0;
+	if (w.way == BY_AFFINITY)
+		note_new_flow(client, open_pins >> c->at & 1);
 	c->has_stray_syn |= c->state == SYN_LOST && c->at != before;
 	c->is_reused |= c->has_stray_syn;
 	must(c->at || is_udp(client) || w.last_outage == w.turn || w.down,
@@ -167,7 +249,8 @@ void connect_client(uint32_t client, bool reuses_port)
 						  (c->leaves_unshared_pin || c->follows_unshared) };
 	c->has_fast_open = below(2);
 	c->sequence = below(UINT32_MAX);
-	c->ends = w.turn + below(SECONDS(habit_of(client)->life));
+	c->ends = w.turn +
+		  below(SECONDS(w.way == BY_AFFINITY && below(8) ? 5 : habit_of(client)->life));
 	send_first_packet(client);
 }
 
@@ -288,13 +371,13 @@ void run_clients(void)
 	for (uint32_t i = 0; i < CLIENTS; i++) {
 		struct client *c = &w.client[i];
 
-		if (c->state != CLOSED && is_young(c))
+		if (c->state != CLOSED && c->state != HELD && is_young(c))
 			watch_young_flow(i);
 		if (w.turn < c->next)
 			continue;
 		if (c->state == CLOSED)
 			connect_client(i, !below(3));
-		else if (c->state == SYN_LOST)
+		else if (c->state == SYN_LOST || c->state == HELD)
 			send_first_packet(i);
 		else if (c->state == SYN_SENT || w.turn < c->ends)
 			send_data(i);

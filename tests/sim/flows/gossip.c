@@ -11,8 +11,8 @@
 #define OWNERS	      2
 #define MESSAGES_MOST 65536
 
-static struct hf_record store[TUPLES];
-static bool disputed[TUPLES];
+static struct hf_record store[RECORDS];
+static bool disputed[RECORDS];
 static uint16_t owners[HF_SHARDS][OWNERS];
 static struct hf_cluster_report news;
 static int64_t owners_changed;
@@ -125,9 +125,11 @@ static void answer_question(struct node *from, const struct hf_flow_query *q)
 
 	if (is_cut_off(from))
 		hf_flows_on_unknown(from->flows, q, false);
-	else if (is_alive(held))
+	else if (is_alive(held) && !q->is_client)
 		hf_sharing_on_reply(&from->flows->sharing, held, hf_is_retry_after_guess(q));
-	else
+	else if (!is_alive(held) ||
+		 !hf_sharing_on_client_reply(&from->flows->sharing, held,
+					     hf_stamp_age(held->stamp, STAMP_NOW)))
 		hf_flows_on_unknown(from->flows, q, is_sure(from));
 }
 
@@ -161,7 +163,7 @@ static uint16_t choose_owner(uint32_t shard, uint16_t except)
 
 static void hand_over(uint16_t before[HF_SHARDS][OWNERS])
 {
-	for (const struct hf_record *r = store; r < store + TUPLES; r++)
+	for (const struct hf_record *r = store; r < store + RECORDS; r++)
 		for (int rank = 0; is_alive(r) && rank < OWNERS; rank++) {
 			const uint32_t shard = hf_shard_of(r->key), owner = owners[shard][rank];
 
@@ -223,7 +225,7 @@ void connect_to_syncd(struct node *n)
 	n->flows->sharing.do_all_nodes_have_lbnode = true;
 	send_owners(n);
 	hf_sharing_reexport(&n->flows->sharing, &hf_all_shards);
-	for (const struct hf_record *r = store; r < store + TUPLES; r++)
+	for (const struct hf_record *r = store; r < store + RECORDS; r++)
 		if (is_alive(r) && owns(n, r->key))
 			deliver_record(n, r);
 }

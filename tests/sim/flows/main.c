@@ -10,7 +10,8 @@
  * without --nodes, the number of nodes.
  *
  * Each schedule runs three ways: by hash alone, with pins, and by default. verdict.c compares them.
- * In the end all slots must be settled, and no listed connection at home may have a pin.
+ * A fourth way has sticky clients, which sticky.c judges. In the end all slots must be settled, and
+ * no listed connection at home may have a pin.
  */
 #include <stdio.h>
 #include <stdlib.h>
@@ -72,6 +73,7 @@ static struct layout choose_layout(const struct sim_seeds *options, unsigned lon
 
 static void run_way(const struct sim_seeds *options, unsigned long seed, enum way way)
 {
+	make_tuples(way == BY_AFFINITY);
 	start_world(seed, choose_layout(options, seed), way);
 	w.is_calm = false;
 	for (struct client *c = w.client; c < w.client + CLIENTS; c++)
@@ -84,6 +86,8 @@ static void run_way(const struct sim_seeds *options, unsigned long seed, enum wa
 	}
 	if (way == BY_DEFAULT)
 		settle();
+	if (way == BY_AFFINITY)
+		judge_visitors();
 	stop_world();
 }
 
@@ -93,22 +97,25 @@ int main(int argc, char **argv)
 	bool passes = true;
 
 	argp_parse(&sim_seeds_parser, argc, argv, 0, NULL, &options);
-	make_tuples();
 	start_trace();
 	for (unsigned long seed = options.first; seed <= options.last; seed++) {
+		uint32_t flows;
+
 		start_verdict();
 		if (traces_a_flow()) {
 			run_way(&options, seed, traced_way());
 			continue;
 		}
-		for (enum way way = BY_HASH; way < WAYS; way++) {
+		for (enum way way = BY_HASH; way <= BY_DEFAULT; way++) {
 			const uint32_t connections = w.connections;
 
 			run_way(&options, seed, way);
 			must(way == BY_HASH || w.connections == connections,
 			     "all ways have the same schedule");
 		}
-		passes &= judge_seed(options.minutes);
+		flows = w.connections;
+		run_way(&options, seed, BY_AFFINITY);
+		passes &= judge_seed(options.minutes, flows);
 	}
 	free_tuples();
 	return !judge_sum() || !passes;

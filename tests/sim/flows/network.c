@@ -15,12 +15,13 @@
 static bool announces(const struct node *n, uint32_t tuple)
 {
 	const bool has_waited = w.turn - n->since >= SECONDS(3);
+	const bool must_survive = w.way != BY_AFFINITY && is_kept_by_lbhost(tuple % CLIENTS);
 
 	if (n->state != NODE_UP)
 		return false;
 	if (n->alone_until)
-		return has_waited && is_kept_by_lbhost(tuple % CLIENTS);
-	return has_waited || (n->was_alone && is_kept_by_lbhost(tuple % CLIENTS));
+		return has_waited && must_survive;
+	return has_waited || (n->was_alone && must_survive);
 }
 
 struct node *route_tuple(uint32_t tuple)
@@ -141,6 +142,7 @@ uint16_t carry_packet(struct node *n, const struct packet *packet)
 		      "node %u sends flags %#x of connection %u to host %u", host_of_node(n),
 		      packet->tcp_flags, w.client[packet->client].connection, host);
 		must(hops < HOPS_MOST, "no packet goes round in circles");
+		note_hop(n, packet);
 		if (n->is_agent_stopped)
 			w.client[packet->client].last_without_agent = w.turn;
 		if (hops + 1 == packet->lost_after)

@@ -7,6 +7,7 @@
 #include <sys/param.h>
 #include <unistd.h>
 
+#include "lbnode/forwarding/pools_clients.h"
 #include "lib/base/mix.h"
 #include "lib/packet/flow_hash.h"
 #include "tests/sim/flows/world.h"
@@ -33,7 +34,7 @@ uint64_t pin_of(const struct node *n, uint32_t tuple)
 
 const struct hf_slot *slot_of(const struct node *n, uint32_t tuple)
 {
-	return hf_pools_slot(n->pools, pool_of(tuple), hf_slot_hash(digest_of(tuple)));
+	return hf_pools_slot(n->pools, pool_of(tuple), slot_hash_of(tuple));
 }
 
 bool has_agent(const struct node *n)
@@ -76,7 +77,9 @@ static uint64_t digest_tables(uint32_t first, uint32_t second)
 static void write_pool(int file, uint16_t pool, uint32_t members)
 {
 	dprintf(file, "- name: p%d\n  table_size: 251\n  encapsulation: ipip\n", pool);
-	dprintf(file, "  settle: %s\n  backends:\n", w.way == BY_DEFAULT ? "true" : "false");
+	if (w.way == BY_AFFINITY)
+		dprintf(file, "  affinity: client\n  affinity_timeout: %u\n", affinity_timeout());
+	dprintf(file, "  settle: %s\n  backends:\n", w.way >= BY_DEFAULT ? "true" : "false");
 	for (uint16_t b = 1; b < w.backend_end; b++)
 		if (members >> b & 1)
 			dprintf(file, "  - {name: be%d, address: 10.0.0.%d, encapsulation: %s}\n",
@@ -107,8 +110,11 @@ static void load_config(struct node *n)
 	struct hf_config_error error;
 	char path[32];
 
-	for (uint16_t pool = 0; pool < POOLS; pool++)
+	for (uint16_t pool = 0; pool < POOLS; pool++) {
+		n->dropped[pool] |= n->members[pool];
 		n->members[pool] = wanted_members(n, pool);
+		n->dropped[pool] &= ~n->members[pool];
+	}
 	write_config(file, n->members);
 	snprintf(path, sizeof(path), "/proc/self/fd/%d", file);
 	hf_config_free(n->node_config);
@@ -168,11 +174,13 @@ static void write_member_states(struct node *n, uint16_t id)
 		entry->member_state = HF_IN_POOL_REMOVED;
 	for (; of; of = hf_memberships_next(m, of))
 		entry->member_state = MIN(entry->member_state, hf_membership_dataplane_state(of));
-	entry->has_per_pool_state = hf_memberships_has_state_other_than(m, id, entry->member_state);
+	entry->has_per_pool_state =
+		hf_memberships_has_state_other_than(m, id, entry->member_state) ||
+		hf_pools_flags_release(n->pools, id);
 	for (uint16_t pool = 0; pool < POOLS; pool++) {
 		of = hf_memberships_find(m, pool, id);
 		n->maps.member_state[pool][id] =
-			of ? hf_membership_dataplane_state(of) : entry->member_state;
+			of ? hf_pools_member_entry(n->pools, of) : entry->member_state;
 	}
 }
 
@@ -321,6 +329,7 @@ static void start_machine(struct node *n)
 					      .sharing_counters = n->counters,
 					      .buckets = BUCKETS,
 					      .pool_modes = n->maps.modes,
+					      .client_tags = n->maps.client_tags,
 					      .pin_ranges = &n->maps.ranges,
 					      .unreconciled_backends = n->maps.unreconciled,
 					      .returning_backends = &n->maps.askable_backends,

@@ -3,7 +3,8 @@
  * Counts the flows that break or stall, and judges the counts.
  *
  * No flow may break without an excuse (excuses.c), and no stall may outlast its cause. Of the way
- * with pins, only TCP with lbhost is judged. A seed of the gate must not exceed any count that is
+ * with pins, only TCP with lbhost is judged. Of that with affinity, only flows without an excuse
+ * count, and no UDP flow on a reused port. A seed of the gate must not exceed any count that is
  * recorded for it. All other seeds of a run are judged by their sum.
  */
 #include <math.h>
@@ -85,7 +86,9 @@ void note_broken(uint32_t client, uint16_t to)
 	must(connection < CONNECTIONS_MOST, "the run is not too long");
 	broken_by[connection] |= 1 << w.way;
 	of_seed.broken[w.way]++;
-	if (w.way == BY_HASH || (w.way == BY_PINS && !is_kept_by_lbhost(client)))
+	if (w.way == BY_HASH || (w.way == BY_PINS && !is_kept_by_lbhost(client)) ||
+	    (w.way == BY_AFFINITY &&
+	     (excuse != NO_EXCUSE || (is_udp(client) && w.client[client].is_reused))))
 		return;
 	of_seed.count[excuse]++;
 	if (w.way == BY_DEFAULT) {
@@ -144,9 +147,9 @@ static bool are_within(const uint32_t count[COUNTS], const uint32_t most[COUNTS]
 	return holds;
 }
 
-bool judge_seed(double minutes)
+bool judge_seed(double minutes, uint32_t flows)
 {
-	of_seed.flows = w.connections;
+	of_seed.flows = flows;
 	printf("seed %lu, %u nodes: ", w.seed, w.node_count);
 	print_tally(&of_seed);
 	fflush(stdout);

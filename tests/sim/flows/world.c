@@ -40,6 +40,8 @@ void run_turn(void)
 	for (uint32_t i = 0; i < w.node_count; i++)
 		run_node(&w.nodes[i]);
 	run_gossip();
+	if (w.way == BY_AFFINITY)
+		watch_visitors();
 	trace_nodes();
 	repeat_lost_packets();
 }
@@ -83,6 +85,7 @@ void start_world(unsigned long seed, struct layout layout, enum way way)
 	hf_random_seed(&w.chance, ~seed);
 	start_backends(layout.kind, layout.are_nodes_backends);
 	start_gossip();
+	start_visitors();
 	for (uint32_t i = 0; i < w.node_count; i++)
 		boot_node(&w.nodes[i]);
 	run_calmly(5);

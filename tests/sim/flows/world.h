@@ -20,6 +20,7 @@
 #define CLIENTS	     420
 /* Each client has those that leave its number as their remainder. */
 #define TUPLES	     (CLIENTS * 100)
+#define RECORDS	     (TUPLES + CLIENTS * POOLS)
 #define TURN_MS	     50
 #define GOSSIP	     6 /* turns until a node knows of the others' tables, or of a crash */
 #define HISTORY	     8
@@ -33,8 +34,8 @@
 #define VIP		 htonl(0xcb00710a)
 #define ADDRESS_OF(host) htonl(0x0a000000 + (host))
 
-/* How nodes are configured, from the simplest on. */
-enum way { BY_HASH, BY_PINS, BY_DEFAULT, WAYS };
+/* How nodes are configured, from the simplest on. The last has sticky clients and short flows. */
+enum way { BY_HASH, BY_PINS, BY_DEFAULT, BY_AFFINITY, WAYS };
 
 enum excuse { NO_EXCUSE, NOT_SHARED_YET, NOT_LISTED, PORT_REUSED, AGENT_STOPPED, EXCUSES };
 
@@ -130,6 +131,7 @@ struct node {
 	int64_t agent_started, agent_returns;
 	uint32_t backend_end;	 /* its agent has begun to ask all lower ids */
 	uint32_t members[POOLS]; /* a bit for each backend in its configuration */
+	uint32_t dropped[POOLS]; /* and for each that it has had */
 	uint32_t down;		 /* those of them that are down in its tables */
 	uint32_t lost_routes;	 /* a bit for each backend, and ROUTES_TO_NODES */
 	int64_t routes_return;
@@ -140,8 +142,8 @@ struct node {
 struct client {
 	uint32_t connection; /* counts those of all clients, from 1 on */
 	uint32_t tuple;	     /* its addresses and ports */
-	enum { CLOSED, SYN_LOST, SYN_SENT, OPEN } state;
-	int64_t began, next, ends;  /* turns */
+	enum { CLOSED, HELD, SYN_LOST, SYN_SENT, OPEN } state;
+	int64_t held_since, began, next, ends; /* turns */
 	int64_t shared_by;	    /* when nodes must have shared it; 0: it is too early to say */
 	int64_t stalled_since;	    /* 0: its last packet has arrived */
 	int64_t last_without_agent; /* a node that one of its packets passed */
@@ -212,10 +214,12 @@ void change_state(struct node *n);
 void change_routes(struct node *n);
 
 /* clients.c */
-void make_tuples(void);
+void make_tuples(bool are_sticky);
 void free_tuples(void);
 struct hf_packet flow_of(uint32_t tuple);
 uint64_t digest_of(uint32_t tuple);
+uint32_t slot_hash_of(uint32_t tuple);
+/* A visitor's key gives a number from TUPLES on. */
 uint32_t tuple_of(uint64_t digest);
 bool is_udp(uint32_t client_or_tuple);
 bool is_young(const struct client *c); /* nodes need not have shared it yet */
@@ -227,6 +231,17 @@ void half_close(uint32_t client);
 void close_connection(uint32_t client, uint8_t tcp_flags); /* 0: no packet arrives */
 void repeat_lost_packets(void);
 void run_clients(void); /* each by its own habit */
+
+/* sticky.c */
+uint32_t visitor_of(uint32_t client_or_tuple); /* the first client with its address */
+uint32_t affinity_timeout(void);	       /* in seconds */
+uint64_t key_of_visitor(uint32_t tuple, uint16_t pool);
+void start_visitors(void);
+void watch_visitors(void);
+void note_activity(uint32_t client);
+void note_hop(const struct node *n, const struct packet *packet);
+void note_new_flow(uint32_t client, bool follows_open_pin);
+void judge_visitors(void);
 
 /* network.c */
 struct node *route_tuple(uint32_t tuple);
@@ -307,7 +322,7 @@ void note_broken(uint32_t client, uint16_t to); /* 0: its packets reach no backe
 void note_lost_packet(uint32_t client);
 uint32_t count_broken(enum way way);
 /* Each prints its counts, and returns whether they pass. */
-bool judge_seed(double minutes);
+bool judge_seed(double minutes, uint32_t flows);
 bool judge_sum(void);
 
 #endif

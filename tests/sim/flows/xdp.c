@@ -134,7 +134,8 @@ static void *look_up(void *map, const void *key)
 static void load_variables(const struct xdp_maps *maps)
 {
 	epoch++;
-	pool_tries_until = young_flows_until = 0;
+	pool_tries_until = young_flows_until = client_exports_until = client_queries_until = 0;
+	memcpy(client_tags, maps->client_tags, sizeof(maps->client_tags));
 	memcpy(pool_modes, maps->modes, sizeof(maps->modes));
 	memcpy(unreconciled_backends, maps->unreconciled, sizeof(maps->unreconciled));
 	memcpy(has_failed_over, maps->has_failed_over, sizeof(maps->has_failed_over));

@@ -26,6 +26,7 @@ struct xdp_maps {
 	struct hf_unreconciled_backends unreconciled[POOLS];
 	struct hf_returning_backends askable_backends;
 	bool has_failed_over[POOLS];
+	uint32_t client_tags[POOLS];
 	uint32_t member_state[POOLS][BACKENDS]; /* the map `standings` */
 	struct hf_rings *rings;			/* NULL: no agent reads them */
 	uint32_t address;

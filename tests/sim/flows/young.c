@@ -66,7 +66,7 @@ int main(int argc, char **argv)
 	uint32_t connections = 0, broken = 0;
 
 	argp_parse(&sim_seeds_parser, argc, argv, 0, NULL, &options);
-	make_tuples();
+	make_tuples(false);
 	start_trace();
 	for (unsigned long seed = options.first; seed <= options.last; seed++) {
 		const struct layout layout = { .nodes = options.nodes ?: 2 + seed % 5,

@@ -55,7 +55,8 @@ static void a_pin_in_use_yields_only_to_a_newer_connection_or_a_correction(void 
 	(void)state;
 	for (enum hf_offer_kind offer = 0; offer < HF_OFFER_KINDS; offer++)
 		assert_int_equal(loses_pin(rule_on_other(HF_EXISTING_ACTIVE, offer)),
-				 offer == HF_OFFER_NEW_RECORD || offer == HF_OFFER_CORRECTION);
+				 offer == HF_OFFER_NEW_RECORD || offer == HF_OFFER_CORRECTION ||
+					 offer == HF_OFFER_CLIENT_RECORD);
 }
 
 static void a_right_pin_goes_only_at_home_or_at_its_end(void **state)

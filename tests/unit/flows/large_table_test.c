@@ -96,7 +96,7 @@ static bool is_counted(void *node, uint32_t bucket, uint32_t position, uint64_t 
 static struct node *create_node(uint32_t buckets)
 {
 	static const struct hf_sharing_callbacks callbacks = { is_exception, identity_of,
-							       backend_of, export, NULL };
+							       backend_of, .export = export };
 	struct node *n = calloc(1, sizeof(*n));
 
 	assert_non_null(n);
@@ -150,7 +150,7 @@ static int tear_down(void **state)
 static void sweep_slice(struct node *n)
 {
 	const struct hf_sweep_callbacks callbacks = {
-		is_gone, must_stay_tentative, is_replica, visit, expire, is_counted, n
+		is_gone, must_stay_tentative, is_replica, visit, expire, is_counted, .context = n
 	};
 
 	hf_sharing_export_exceptions(&n->sharing, HF_MS(now));

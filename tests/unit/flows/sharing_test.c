@@ -95,8 +95,8 @@ static uint64_t expire(void *context, uint32_t bucket, uint32_t place, uint64_t 
 
 static int begin(void **state)
 {
-	static const struct hf_sharing_callbacks output = { is_exception, name, backend, export,
-							    NULL };
+	static const struct hf_sharing_callbacks output = { is_exception, name, backend,
+							    .export = export };
 
 	(void)state;
 	buckets = aligned_alloc(64, sizeof(*buckets) * BUCKETS);
@@ -130,8 +130,8 @@ static int end(void **state)
 
 static void sweep_for(int64_t ms)
 {
-	const struct hf_sweep_callbacks view = { none_is_gone, NULL,	   is_kept, visit,
-						 expire,       is_counted, NULL };
+	const struct hf_sweep_callbacks view = { none_is_gone, NULL, is_kept, visit, expire,
+						 is_counted,   NULL, NULL,    NULL };
 
 	for (int64_t until = now + ms; now < until;) {
 		now += HF_SWEEP_PASS_MS / HF_SWEEP_SLICES;
@@ -239,8 +239,8 @@ static void a_connection_with_the_pin_of_an_ended_one_is_shared_as_soon(void **s
  */
 static void a_starved_node_shares_in_time(void **state)
 {
-	const struct hf_sweep_callbacks view = { none_is_gone, NULL,	   is_kept, visit,
-						 expire,       is_counted, NULL };
+	const struct hf_sweep_callbacks view = { none_is_gone, NULL, is_kept, visit, expire,
+						 is_counted,   NULL, NULL,    NULL };
 	static const int64_t late[] = { 200, 60, 500, 50, 50, 50, 250, 50 };
 	int64_t began = now;
 

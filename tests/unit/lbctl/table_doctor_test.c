@@ -45,7 +45,11 @@ static void a_large_table_of_a_small_pool_is_named(void **state)
 	(void)state;
 	assert_int_equal(examine(BACKENDS(100), 1), 1);
 	assert_non_null(strstr(found, "table_size to 2003.\""));
-	assert_int_equal(examine("table_size: 1048573, affinity: client, " BACKENDS(100), 1), 1);
+	assert_int_equal(
+		examine("table_size: 1048573, affinity: client, affinity_timeout: 0, " BACKENDS(
+				100),
+			1),
+		1);
 	assert_non_null(strstr(found, "moves most of its clients"));
 }
 

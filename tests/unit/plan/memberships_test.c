@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: BSD-2-Clause
 /* How backends stand in the pools that they are, or were, in. */
 #include "lbnode/plan/core/memberships.h"
+#include <arpa/inet.h>
 #include <stdlib.h>
 
 #include "lbnode/discovery/core/removed.h"
@@ -311,6 +312,67 @@ static void a_plan_that_reuses_digests_has_the_same(void **state)
 	hf_all_members_delete(members);
 }
 
+/* The backend is named by the last byte of its address. */
+static bool releases_clients(uint8_t host)
+{
+	uint16_t id = 1;
+
+	while (hf_backends_get(backends, id)->address.word[0] != host &&
+	       ntohl(hf_backends_get(backends, id)->address.word[0]) != (0xc0000200 | host))
+		id++;
+	return hf_membership_releases_clients(hf_memberships_find(m, WEB, id));
+}
+
+/* Applies a plan in which an operator or a shutdown has drained the first backend at time 0. */
+static void apply_drain(bool is_shutdown, uint32_t incarnation, int64_t now)
+{
+	struct hf_plan *plan = hf_plan_of_config(&config, NULL, HF_MS(now));
+	struct hf_backend_status *drained = &plan->pools[WEB].backends[0];
+
+	drained->state = HF_USABLE_DRAINED;
+	drained->reason = HF_REASON_OVERRIDE;
+	drained->weight = 0;
+	drained->drain_left = HF_MS(config.timeouts.drain_ms - now);
+	drained->override = (struct hf_override){ .is_automatic = is_shutdown,
+						  .expires = HF_STAMP(is_shutdown) };
+	drained->verdict = (struct hf_verdict){ .incarnation = incarnation, .since = HF_STAMP(1) };
+	apply_plan(plan, selves, 2, now);
+}
+
+static void a_drain_keeps_sticky_clients_for_one_timeout(void **state)
+{
+	(void)state;
+	pools[WEB].client_ipv4_bits = 32;
+	pools[WEB].affinity_timeout_ms = 5000;
+	apply_drain(true, 0, 1000);
+	assert_true(releases_clients(1));
+	apply_drain(false, 1, 2000); /* its check fails */
+	assert_true(releases_clients(1));
+	apply_drain(false, 2, 3000);
+	assert_false(hf_memberships_end_drains(m, HF_MS(4999)));
+	assert_false(releases_clients(1));
+	assert_true(hf_memberships_end_drains(m, HF_MS(5000)));
+	assert_true(releases_clients(1));
+	assert_false(releases_clients(3));
+	pools[WEB].backend_count = 2;
+	apply(selves, 2, 6000);
+	assert_false(releases_clients(1));
+	assert_true(releases_clients(3));
+}
+
+static void a_worker_whose_pods_terminate_releases_its_clients(void **state)
+{
+	(void)state;
+	pools[WEB].client_ipv4_bits = 32;
+	pools[WEB].affinity_timeout_ms = 5000;
+	apply_file("a 192.0.2.1 drained\nb 192.0.2.2\n", 1000);
+	assert_false(releases_clients(1));
+	config.is_for_kubernetes = true;
+	apply_file("a 192.0.2.1 drained\nb 192.0.2.2\n", 2000);
+	config.is_for_kubernetes = false;
+	assert_true(releases_clients(1));
+}
+
 int main(void)
 {
 	const struct CMUnitTest tests[] = {
@@ -324,6 +386,10 @@ int main(void)
 		cmocka_unit_test_setup_teardown(
 			flows_leave_a_removed_backend_that_has_stopped_or_is_disabled, begin, end),
 		cmocka_unit_test_setup_teardown(a_fallback_keeps_its_id_without_flows, begin, end),
+		cmocka_unit_test_setup_teardown(a_drain_keeps_sticky_clients_for_one_timeout, begin,
+						end),
+		cmocka_unit_test_setup_teardown(a_worker_whose_pods_terminate_releases_its_clients,
+						begin, end),
 		cmocka_unit_test_setup_teardown(a_freed_id_is_nobodys, begin, end),
 		cmocka_unit_test_setup_teardown(flows_stay_on_a_spare_backup_but_not_after_a_reset,
 						begin, end),
