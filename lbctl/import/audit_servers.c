@@ -155,6 +155,11 @@ static bool hashes_ports(const struct hf_audit_context *r, const struct hf_state
 	return !r->server->has_affinity;
 }
 
+static bool has_persistence(const struct hf_audit_context *r, const struct hf_statement *s)
+{
+	return r->server->persistence.place.statement == s;
+}
+
 static bool has_granularity(const struct hf_audit_context *r, const struct hf_statement *s)
 {
 	const struct hf_persistence *p = &r->server->persistence;
@@ -173,6 +178,8 @@ static const struct hf_comparison server_comparisons[] = {
 	{ "lb_algo lvs_sched", 1, has_scheduler },
 	{ "sh-port mh-port flag-2", 0, hashes_ports },
 	{ "sh-fallback mh-fallback flag-1", 0, hf_audit_is_last },
+
+	{ "persistence_timeout", 1, has_persistence },
 	{ "persistence_granularity", 1, has_granularity },
 	{ "quorum", 1, has_quorum_of_one },
 	{ 0 },

@@ -19,9 +19,10 @@
 #include "lib/config/config.h"
 #include "lib/config/sorting.h"
 
-#define IPV4_BITS_MIN 8
-#define IPV6_BITS_MIN 16
-#define FTP_PORT      21
+#define PERSISTENCE_DEFAULT_S 360 /* IPVS_SVC_PERSISTENT_TIMEOUT of keepalived and ipvsadm */
+#define IPV4_BITS_MIN	      8
+#define IPV6_BITS_MIN	      16
+#define FTP_PORT	      21
 
 /* Reports how the IPVS scheduler differs from Holdfast, which distributes connections by a hash and
  * weights. The schedulers sh and mh do the same, so they get no diagnostic. */
@@ -402,8 +403,8 @@ static uint32_t convert_mask(struct hf_import *import, const struct hf_persisten
 
 /*
  * Decides whether all connections of a client go to one backend. IPVS remembers clients for a while
- * (persistence), or hashes their addresses (schedulers sh and mh). With affinity, Holdfast hashes
- * them, too. The limits are those of validate_affinity() in lib/config/validate_pools.c.
+ * (persistence), or hashes their addresses (schedulers sh and mh). With affinity, Holdfast does
+ * either. The limits are those of validate_affinity() in lib/config/validate_pools.c.
  */
 static void convert_affinity(struct hf_import *import, struct hf_virtual_server *server)
 {
@@ -416,11 +417,7 @@ static void convert_affinity(struct hf_import *import, struct hf_virtual_server 
 	server->client_ipv6_bits = 128;
 	if (!is_persistent)
 		return;
-	HF_REPORT_CHANGED(
-		import, p->place.line ? p->place : server->place,
-		"%s: a client's connections stay together without a timeout; when the pool "
-		"changes, new ones may go to another backend, and open ones stay",
-		p->place.line ? "persistence" : "no port, which means persistence to IPVS");
+	server->affinity_timeout_s = p->seconds ?: PERSISTENCE_DEFAULT_S;
 	server->client_ipv4_bits = convert_mask(import, p);
 	server->client_ipv6_bits =
 		clamp_prefix_length(import, p->mask_place, p->ipv6_bits, IPV6_BITS_MIN);

@@ -146,13 +146,11 @@ static void parse_tunnel(struct line *l, const char *type)
 		refuse_option(l, type, "ipip, gue or gre");
 }
 
-/* Parses -p. Its timeout is optional, and is only validated, since Holdfast's affinity has none. */
+/* Parses -p. Its timeout is optional. */
 static void parse_persistent(struct line *l, const char *value)
 {
-	uint32_t seconds;
-
 	l->persistence.place = l->place;
-	if (*value && !hf_import_number(value, 1, HF_TIMEOUT_MAX, &seconds))
+	if (*value && !hf_import_number(value, 1, HF_TIMEOUT_MAX, &l->persistence.seconds))
 		refuse_option(l, value, "1 to 2678400 seconds");
 }
 

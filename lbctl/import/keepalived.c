@@ -95,12 +95,14 @@ static void parse_protocol(struct hf_import *import, void *target, const struct 
 static void parse_persistence(struct hf_import *import, void *target, const struct hf_statement *s)
 {
 	struct hf_virtual_server *server = target;
-	uint32_t seconds;
+	uint32_t seconds = 0;
 
-	if (s->word_count < 2 || hf_import_number(s->words[1], 1, HF_TIMEOUT_MAX, &seconds))
-		server->persistence.place = s->place;
-	else
+	if (s->word_count >= 2 && !hf_import_number(s->words[1], 1, HF_TIMEOUT_MAX, &seconds)) {
 		hf_import_skip_value(import, s, "1 to 2678400 seconds");
+		return;
+	}
+	server->persistence.place = s->place;
+	server->persistence.seconds = seconds;
 }
 
 /* Parses persistence_granularity: a netmask for IPv4, a prefix length for IPv6. A server that uses

@@ -101,6 +101,7 @@ struct hf_persistence {
 	struct hf_location mask_place;
 	uint32_t ipv4_mask; /* host order; addresses that are equal under it are one client */
 	uint32_t ipv6_bits;
+	uint32_t seconds; /* 0: not given */
 };
 
 #define HF_NO_PERSISTENCE ((struct hf_persistence){ .ipv4_mask = UINT32_MAX, .ipv6_bits = 128 })
@@ -120,6 +121,7 @@ struct hf_virtual_server {
 	 * lengths. */
 	bool has_affinity;
 	uint32_t client_ipv4_bits, client_ipv6_bits;
+	uint32_t affinity_timeout_s; /* 0: the default */
 	bool is_one_packet;
 	bool ignores_weights; /* the weights differ, but the scheduler ignores them */
 	bool uses_fwmark;     /* selected by a firewall mark, not by addresses */

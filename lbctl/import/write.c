@@ -200,6 +200,8 @@ static void write_pool(const struct hf_virtual_server *server, FILE *out)
 		fprintf(out, "      min_backends: %u\n", server->min_backends);
 	if (server->has_affinity)
 		fprintf(out, "      affinity: client\n");
+	if (server->affinity_timeout_s)
+		fprintf(out, "      affinity_timeout: %u\n", server->affinity_timeout_s);
 	if (server->has_affinity && server->client_ipv4_bits < 32)
 		fprintf(out, "      affinity_ipv4: %u\n", server->client_ipv4_bits);
 	if (server->has_affinity && server->client_ipv6_bits < 128)
