@@ -242,15 +242,21 @@ void hf_readiness_undrain(struct hf_readiness *r, const char *author, const char
 	update_drain(r, author, reason);
 }
 
-/* Returns whether a packet has been forwarded since the last call, and updates `idle_since`. */
+/* Returns whether a packet has been forwarded since the last call, and updates `idle_since`. Those
+ * that the node only relays for other nodes don't count, since they keep coming while it runs. They
+ * are read before and after the total, so that none is missed. */
 bool hf_readiness_poll_traffic(struct hf_readiness *r)
 {
-	const uint64_t old_count = r->forwarded_packets;
+	const struct hf_dataplane *dp = r->deps.dataplane;
+	const uint64_t old_forwarded = r->forwarded_packets, old_relayed = r->relayed_packets;
 
-	r->forwarded_packets = hf_dataplane_read_counter(r->deps.dataplane, HF_COUNT_FORWARDED);
-	if (r->forwarded_packets != old_count)
-		r->idle_since = hf_now();
-	return r->forwarded_packets != old_count;
+	r->relayed_packets = hf_dataplane_read_counter(dp, HF_COUNT_ENVELOPES_SENT_ON);
+	r->forwarded_packets = hf_dataplane_read_counter(dp, HF_COUNT_FORWARDED);
+	if (r->forwarded_packets - old_forwarded <=
+	    hf_dataplane_read_counter(dp, HF_COUNT_ENVELOPES_SENT_ON) - old_relayed)
+		return false;
+	r->idle_since = hf_now();
+	return true;
 }
 
 bool hf_readiness_has_had_clients(struct hf_readiness *r)

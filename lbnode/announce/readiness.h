@@ -57,8 +57,8 @@ struct hf_readiness {
 	struct hf_node_drain drain; /* while draining: an operator's, or else the transient one */
 	bool has_transient_drain;
 	struct hf_node_drain transient_drain;
-	uint64_t forwarded_packets; /* the data plane's counter at the last poll */
-	/* When `forwarded_packets` or `draining` last changed. */
+	uint64_t forwarded_packets, relayed_packets; /* the counters at the last poll */
+	/* When a poll last found traffic, or `draining` changed. */
 	struct hf_ms idle_since;
 };
 
