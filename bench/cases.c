@@ -41,8 +41,8 @@
 	"  - {address: 203.0.113.10, port: 443, protocol: udp, pool: quic}\n"                \
 	"  - {address: 203.0.113.11, port: 80, protocol: tcp, pool: gue}\n"                  \
 	"  - {address: 203.0.113.13, port: 80, protocol: tcp, pool: direct}\n"               \
-	"  - {address: 203.0.113.14, port: 80, protocol: tcp, pool: sticky}\n"               \
-	"  - {address: 203.0.113.14, port: 53, protocol: udp, pool: sticky}\n"               \
+	"  - {address: 203.0.113.15, port: 80, protocol: tcp, pool: sticky}\n"               \
+	"  - {address: 203.0.113.15, port: 53, protocol: udp, pool: sticky}\n"               \
 	"  - {address: 203.0.113.12, port: all, protocol: tcp, pool: ipip}\n"                \
 	"  - {address: '2001:db8:cafe::10', port: 80, protocol: tcp, pool: ipip}\n" more     \
 	"pools:\n"                                                                           \
@@ -74,7 +74,7 @@ static const char with_prefix[] =
 #define V6	   "2001:db8:c1::1"
 #define VIP4	   "203.0.113.10"
 #define GUE4	   "203.0.113.11"
-#define STICKY4	   "203.0.113.14"
+#define STICKY4	   "203.0.113.15"
 #define DIRECT4	   "203.0.113.13"
 #define VIP6	   "2001:db8:cafe::10"
 #define ALL_PORTS4 "203.0.113.12"

@@ -107,6 +107,7 @@ lab_test(chaos_of_sockets ${chaos} --events "dead_sockets time_wait syn_proxy un
 lab_test(chaos_of_lists ${chaos} --events "behind_nat without_list list_endless")
 lab_test(chaos_behind_nat ${chaos} --nat --events "young_flows changed_twice lbhost_killed dead_sockets conntrack_flushed")
 lab_test(chaos_of_more_lists ${chaos} --events "without_list_crash list_garbage list_lies")
+lab_test(chaos_of_sticky_clients ${chaos} --events "node_dies node_drains all_restarted nodes_replaced")
 
 # It builds the last release first, which needs the history.
 set_tests_properties(lab.upgrade PROPERTIES SKIP_RETURN_CODE 77)
