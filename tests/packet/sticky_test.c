@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lbnode/bpf/maps/flow_table.h"
+#include "lbnode/plan/core/cluster.h"
 #include "lib/base/format.h"
 #include "tests/packet/verdict.h"
 #include "tests/unit/unit.h"
@@ -184,13 +185,24 @@ static void a_client_leaves_a_backend_that_fails_only_here(void **state)
 	expect_client_on(2);
 }
 
-/* The node has a peer, and all slots have just changed to the second backend. */
+static struct hf_cluster cluster;
+
+/* The node has a peer, but no next hop for it. All slots have just changed to backend 2. */
 static void join_a_changed_cluster(void)
 {
-	static struct hf_cluster cluster = { .self = 1, .own_family = 4 };
+	static const struct hf_cluster nothing;
+	static uint16_t owners[HF_SHARDS]; /* the first node */
+	static struct hf_cluster_report report = {
+		.self = 2,
+		.node = { { .id = 1, .ready = true }, { .id = 2, .ready = true } },
+		.node_count = 2,
+		.replicas = 1,
+		.owners = owners,
+	};
 
-	for (uint32_t i = 0; i < HF_SHARDS; i++)
-		cluster.shard[i].candidate[0] = 1;
+	hf_address_parse("198.51.100.33", &report.node[0].address);
+	hf_address_parse("198.51.100.17", &report.node[1].address);
+	assert_int_equal(hf_cluster_build(&cluster, &report, &nothing), 0);
 	harness_put_cluster(&h, &cluster);
 	harness_fill_slots(&h, (struct hf_slot){ id_of(2), .flags = HF_SLOT_RECENTLY_CHANGED });
 }
@@ -225,6 +237,22 @@ static void in_a_slot_that_has_not_changed_nobody_waits(void **state)
 	join_a_changed_cluster();
 	harness_fill_slots(&h, (struct hf_slot){ id_of(2), .flags = 0 });
 	expect_client_on(2);
+}
+
+/* The datagram may be of a flow that the client has left on the slot's choice. */
+static void other_nodes_see_the_datagram_of_a_client_that_has_moved(void **state)
+{
+	struct frame f;
+
+	(void)state;
+	choose(1);
+	assert_int_equal(new_flow(IPPROTO_TCP, PLAIN), 1);
+	join_a_changed_cluster();
+	harness_set_cluster(&h, &cluster);
+	harness_fill_slots(&h, (struct hf_slot){ id_of(2), .flags = 0 });
+	begin_flow(&f, CLIENT, IPPROTO_UDP, PLAIN);
+	verdict_run(&h, &f);
+	assert_int_equal(harness_counter(&h, HF_COUNT_SECOND_CHANCES), 1);
 }
 
 static void a_client_that_repeats_its_syn_is_asked_about_in_a_flood(void **state)
@@ -275,6 +303,7 @@ int main(void)
 		T(a_client_leaves_a_backend_that_fails_only_here),
 		T(an_unknown_client_waits_for_the_owners),
 		T(in_a_slot_that_has_not_changed_nobody_waits),
+		T(other_nodes_see_the_datagram_of_a_client_that_has_moved),
 		T(a_client_that_repeats_its_syn_is_asked_about_in_a_flood),
 		T(forged_sources_evict_nothing_established),
 	};

@@ -16,6 +16,7 @@
 #define HF_LBNODE_BPF_CHOICE_H
 
 #include "lib/packet/flow_hash.h"
+#include "lbnode/bpf/maps/client_pin.h"
 #include "lbnode/bpf/maps/rate_limit.h"
 #include "lbnode/bpf/maps/penalties.h"
 #include "lib/packet/returns.h"
@@ -272,6 +273,28 @@ HF_INLINE __u16 hf_backend_for_new_flow(const struct hf_service *service, __u32 
 	return choice;
 }
 
+/* Whether nodes remember the service's clients. */
+HF_INLINE bool hf_is_sticky(const struct hf_service *service)
+{
+	return HF_UNLIKELY(service->client_bits) && client_tags[service->pool & (HF_MAX_POOLS - 1)];
+}
+
+HF_INLINE __u64 hf_key_of_client(const struct hf_service *service, __u32 slot_hash)
+{
+	return hf_client_key(slot_hash, client_tags[service->pool & (HF_MAX_POOLS - 1)]);
+}
+
+/* Whether a sticky client is on another backend than `choice`. It may have moved only just now, and
+ * have left flows behind. */
+HF_INLINE bool hf_has_client_left(const struct hf_service *service, __u32 slot_hash, __u16 choice)
+{
+	__u64 pin = 0;
+
+	return hf_is_sticky(service) &&
+	       hf_flow_find(hf_get_flow_table(), hf_key_of_client(service, slot_hash), &pin) &&
+	       hf_pin_backend(pin) != choice;
+}
+
 /* Returns the slot's flags (enum hf_slot_flag). If any is set, a datagram without a pin is first
  * passed to other nodes, which may know its flow. Not static, so that the verifier checks it only
  * once. */
@@ -287,7 +310,8 @@ __attribute__((noinline)) __u32 hf_effective_slot_flags(const struct hf_service 
 	if (slot->backend && !may_peer_lack_lbnode &&
 	    (do_tables_differ[service->pool & (HF_MAX_POOLS - 1)] ||
 	     !hf_is_backend_reachable(service, slot->backend) ||
-	     hf_penalty_share(service, port, slot->backend) != HF_NO_PENALTY))
+	     hf_penalty_share(service, port, slot->backend) != HF_NO_PENALTY ||
+	     hf_has_client_left(service, slot_hash, slot->backend)))
 		return slot->flags | HF_SLOT_NODES_DIFFER;
 	return slot->flags;
 }

@@ -8,21 +8,9 @@
 #define HF_LBNODE_BPF_CLIENT_H
 
 #include "lbnode/bpf/hot/choice.h"
-#include "lbnode/bpf/maps/client_pin.h"
 
 /* A result of hf_place_client(): other nodes must be asked first (search/client_query.h). */
 #define HF_CLIENT_UNKNOWN HF_MAX_BACKENDS
-
-/* Whether nodes remember the service's clients. */
-HF_INLINE bool hf_is_sticky(const struct hf_service *service)
-{
-	return HF_UNLIKELY(service->client_bits) && client_tags[service->pool & (HF_MAX_POOLS - 1)];
-}
-
-HF_INLINE __u64 hf_key_of_client(const struct hf_service *service, __u32 slot_hash)
-{
-	return hf_client_key(slot_hash, client_tags[service->pool & (HF_MAX_POOLS - 1)]);
-}
 
 /* The outcome of a packet whose client is unknown, unless it is held. */
 HF_INLINE struct hf_outcome hf_client_unknown(void)
