@@ -98,7 +98,7 @@ struct hf_search_facts {
 	__u32 returned_by;
 
 	/* Facts about the packet's service and flow. */
-	bool is_stateless;
+	bool is_stateless, has_sticky_clients;
 	/* The pool's slots have homes. Otherwise all its flows have pins. */
 	bool has_homes;
 	bool refuses_unknown; /* the service drains, and an unknown flow would be a new one */
@@ -520,9 +520,10 @@ HF_INLINE bool hf_origin_wants_back(const struct hf_search_facts *f,
 	if (!step->pin)
 		return f->slot.home && f->slot.home != f->slot.backend && hf_has_slot_denied(f);
 	/* A pin whose backend has denied the packet is still the best guess if it points to the
-	 * slot's choice, or if the slot's backends have denied the packet, too. */
+	 * slot's choice, if sticky clients make that choice mean little, or if the slot's backends
+	 * have denied the packet, too. */
 	return !hf_pin_is_closed(step->pin) &&
-	       (f->pinned.id == f->slot.backend ||
+	       (f->pinned.id == f->slot.backend || f->has_sticky_clients ||
 		(hf_can_deny(&f->choice) && (!f->slot.home || hf_can_deny(&f->home))));
 }
 

@@ -427,6 +427,7 @@ __attribute__((noinline)) int hf_read_search_facts(__u64 pin, bool begins_flow)
 	f->returned_by = meta->returned_by;
 	f->was_returned = meta->was_returned;
 	f->is_stateless = service->is_stateless;
+	f->has_sticky_clients = hf_is_sticky(service);
 	f->has_homes = hf_pool_mode_of(service) != HF_POOL_PINS_ALL;
 	f->pin = pin;
 	if (slot)
