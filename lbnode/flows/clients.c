@@ -86,33 +86,41 @@ struct hf_client_ageing hf_clients_ageing(void *flows, uint32_t bucket, uint64_t
 	return ageing;
 }
 
-static void confirm_if_room(struct hf_flows *f, uint64_t key)
+static void confirm_if_room(struct hf_flows *f, uint64_t key, bool is_fresh)
 {
 	if (f->clients.room)
-		f->clients.room -= hf_sharing_confirm_client(&f->sharing, key);
+		f->clients.room -= hf_sharing_confirm_client(&f->sharing, key, is_fresh);
 	else
 		f->clients.refused_at = hf_now();
 }
 
+/* Confirms the pin if it is a new client's, and collects its slot. Returns the membership of the
+ * client's backend, or NULL if the pin is not a client's. */
+static const struct hf_membership *register_client(struct hf_flows *f, uint64_t key, uint64_t pin,
+						   bool is_fresh)
+{
+	const struct hf_membership *member = find_client(f, key, pin);
+
+	if (!member)
+		return NULL;
+	if (hf_pin_state(pin) == HF_PIN_UDP_NEW)
+		confirm_if_room(f, key, is_fresh);
+	hf_pools_collect_client_slot(f->pools, member, key);
+	return member;
+}
+
 void hf_clients_confirm(struct hf_flows *f, uint64_t key)
 {
-	const uint64_t pin = hf_sharing_lookup_pin(&f->sharing, key);
-
-	if (hf_pin_state(pin) == HF_PIN_UDP_NEW && find_client(f, key, pin))
-		confirm_if_room(f, key);
+	register_client(f, key, hf_sharing_lookup_pin(&f->sharing, key), true);
 }
 
 bool hf_clients_visit(struct hf_flows *f, uint32_t bucket, uint32_t position)
 {
 	const uint64_t pin = hf_cell_read(&f->sharing, bucket, position).pin;
-	const uint64_t key = key_at(f, bucket, pin);
-	const struct hf_membership *member = find_client(f, key, pin);
+	const struct hf_membership *member = register_client(f, key_at(f, bucket, pin), pin, false);
 
 	if (!member)
 		return false;
-	if (hf_pin_state(pin) == HF_PIN_UDP_NEW)
-		confirm_if_room(f, key);
-	hf_pools_collect_client_slot(f->pools, member, key);
 	if (hf_pools_client_timeout(f->pools, member->pool).ms >= NO_REFRESH_BELOW_MS)
 		hf_sharing_take_over_refresh(&f->sharing, bucket, position);
 	hf_sharing_visit(&f->sharing, bucket, position, f->tick_began);

@@ -82,7 +82,7 @@ enum hf_offer_kind hf_classify_client_record(const struct hf_record *record, str
 	return is_significant ? HF_OFFER_CLIENT_RECORD : HF_OFFER_SILENT_RECORD;
 }
 
-bool hf_sharing_confirm_client(struct hf_sharing *s, uint64_t key)
+bool hf_sharing_confirm_client(struct hf_sharing *s, uint64_t key, bool is_fresh)
 {
 	const struct hf_cell cell = hf_cell_find(s, key);
 
@@ -91,8 +91,9 @@ bool hf_sharing_confirm_client(struct hf_sharing *s, uint64_t key)
 		    cell.address, cell.pin,
 		    hf_pin_with_idle(hf_pin_with_state(cell.pin, HF_PIN_UDP), HF_PIN_IDLE_NEW)))
 		return false;
-	/* The cell may still have the export state of the client's previous pin. */
-	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, HF_DUE_FIRST);
+	/* The cell may still have the export state of the client's previous pin. An older pin may
+	 * date from while lbnode was stopped, so records beat it. */
+	hf_cell_set_info(s, cell, HF_ORIGIN_LOCAL, is_fresh ? HF_DUE_FIRST : HF_DUE_AGAIN);
 	return true;
 }
 

@@ -249,8 +249,9 @@ void hf_sharing_on_reply(struct hf_sharing *sharing, const struct hf_record *rec
 bool hf_sharing_on_client_reply(struct hf_sharing *sharing, const struct hf_record *record,
 				struct hf_age age);
 
-/* Gives a new client's pin the state HF_PIN_UDP, and returns whether it had to. */
-bool hf_sharing_confirm_client(struct hf_sharing *sharing, uint64_t key);
+/* Gives a new client's pin the state HF_PIN_UDP, and returns whether it had to. `is_fresh`: the
+ * client has been placed just now. */
+bool hf_sharing_confirm_client(struct hf_sharing *sharing, uint64_t key, bool is_fresh);
 /* Marks the client's pin, if there is one, as a packet would. */
 void hf_sharing_touch_client(struct hf_sharing *sharing, uint64_t key);
 

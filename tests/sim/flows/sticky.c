@@ -184,7 +184,7 @@ void note_new_flow(uint32_t client, bool follows_open_pin)
 		return;
 	if (is_kept(v, pool))
 		judge_flow(v, c);
-	if (c->at != v->at)
+	if (c->at != v->at || !is_kept(v, pool))
 		*v = (struct visitor){ c->at,
 				       w.turn,
 				       w.turn,
