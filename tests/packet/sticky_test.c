@@ -228,7 +228,7 @@ static void an_unknown_client_waits_for_the_owners(void **state)
 	assert_int_equal(verdict_run_held(&h, &held), XDP_TX);
 	assert_null(outer_decode(verdict_out, verdict_length, &o));
 	assert_int_equal(o.destination[3], 3);
-	expect_client_on(3);
+	assert_int_equal(new_flow(IPPROTO_TCP, MPTCP), 3);
 }
 
 static void in_a_slot_that_has_not_changed_nobody_waits(void **state)
