@@ -69,7 +69,7 @@ static uint32_t find_serving(uint16_t pool)
 			continue;
 		listed |= n->members[pool];
 		out |= n->dropped[pool] | n->down;
-		for (uint16_t id = 1; id < n->backends->id_end; id++)
+		for (uint32_t id = 1; id < n->backends->id_end; id++)
 			out |= (uint32_t)!n->maps.penalty[id].share << backend_of_id(n, id);
 	}
 	return listed & ~out;
