@@ -55,6 +55,7 @@ tests:
     - name: an isolated node's outage pages only when no other node disagrees
       interval: 1m
       input_series:
+          - {series: 'up{job="holdfast", instance="a:9160"}', values: 1x20}
           - {series: 'holdfast_status_state{job="holdfast", instance="a:9160", cluster="east", state="outage"}', values: 1x20}
           - {series: 'holdfast_status_rank{job="holdfast", instance="a:9160", cluster="east"}', values: 0x20}
           - {series: 'holdfast_status_isolated{job="holdfast", instance="a:9160", cluster="east"}', values: 1x20}
@@ -66,6 +67,7 @@ tests:
     - name: an outage pages once, with the targets' labels, even if these differ between nodes
       interval: 1m
       input_series:
+          - {series: 'up{job="holdfast", instance="a:9160"}', values: 1x5}
           - {series: 'holdfast_status_state{job="holdfast", instance="a:9160", team="edge", rack="1", cluster="east", state="outage"}', values: 1x5}
           - {series: 'holdfast_status_state{job="holdfast", instance="b:9160", team="edge", rack="2", cluster="east", state="outage"}', values: 1x5}
           - {series: 'holdfast_status_rank{job="holdfast", instance="a:9160", team="edge", rack="1", cluster="east"}', values: 0x5}
@@ -84,3 +86,33 @@ tests:
       promql_expr_test:
           - {expr: *routes, eval_time: 3m, exp_samples: [{labels: '{alertname="HoldfastOutage", team="edge"}', value: 1}]}
           - {expr: *routes, eval_time: 9m, exp_samples: [{labels: '{alertname="HoldfastStatusUnknown", team="edge"}', value: 1}]}
+
+    - name: a dead daemon is named if `instance` is a host's name, and another label tells daemons apart
+      interval: 1m
+      input_series:
+          - {series: 'up{job="holdfast", instance="a", daemon="lbnode"}', values: 1x9}
+          - {series: 'up{job="holdfast", instance="b", daemon="lbnode"}', values: 1x9}
+          - {series: 'up{job="holdfast", instance="a", daemon="syncd"}', values: 1 0x8}
+          - {series: 'holdfast_unused_metrics_port{job="holdfast", instance="a", daemon="lbnode", port="9162"}', values: 1x9}
+          - {series: 'holdfast_unused_metrics_port{job="holdfast", instance="b", daemon="lbnode", port="9162"}', values: 1x9}
+      promql_expr_test:
+          - {expr: 'count by (instance, daemon) (ALERTS{alertname="HoldfastGone", alertstate="firing"})', eval_time: 5m,
+             exp_samples: [{labels: '{instance="a", daemon="syncd"}', value: 1}]}
+
+    - name: targets that all leave service discovery page once, with their labels
+      interval: 1m
+      input_series:
+          - {series: 'up{job="holdfast", instance="a:9160", team="edge"}', values: 1x4 stale}
+          - {series: 'up{job="holdfast", instance="b:9160", team="edge"}', values: 1x9 stale}
+          - {series: 'holdfast_status_known{job="holdfast", instance="a:9160", team="edge", cluster="east"}', values: 1x4 stale}
+          - {series: 'holdfast_status_known{job="holdfast", instance="b:9160", team="edge", cluster="east"}', values: 1x9 stale}
+      promql_expr_test:
+          - {expr: *routes, eval_time: 9m, exp_samples: []}
+          - {expr: *routes, eval_time: 12m, exp_samples: [{labels: '{alertname="HoldfastStatusUnknown", team="edge"}', value: 1}]}
+
+    - name: a job that has never had a target pages
+      interval: 1m
+      input_series:
+          - {series: 'up{job="balancers", instance="a:9160"}', values: 1x5}
+      promql_expr_test:
+          - {expr: *pages, eval_time: 3m, exp_samples: [{labels: '{alertname="HoldfastStatusUnknown"}', value: 1}]}

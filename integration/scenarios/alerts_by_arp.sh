@@ -40,6 +40,8 @@ start_clients "http://$VIP4:81/"
 start_prometheus 192.0.2.21 192.0.2.22
 expect_within 10 "no alert is even pending, although nothing listens on lbbgp's port" has_no_series ALERTS
 expect_for 10 "it stays so" has_no_series ALERTS
+expect_within 20 "each panel of the dashboard has data" \
+    integration/tools/check_dashboard.py packaging/grafana/holdfast.json "$PROMETHEUS" s1 s2
 
 begin_fault "firewalls drop one port of two"
 filter 'tcp dport 81 drop'

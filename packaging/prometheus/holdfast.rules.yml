@@ -3,12 +3,13 @@
 groups:
     - name: holdfast
       rules:
-          # Targets that do not answer, except lbbgp on nodes without BGP.
+          # Targets that do not answer, except lbbgp on nodes without BGP. That is known by its port, if `instance` has one.
           - record: holdfast:target_down
             expr: >-
                 up{job="holdfast"} == 0
                 unless on (job, instance) label_join(
-                    label_replace(holdfast_unused_metrics_port, "host", "$1", "instance", "(.*):[0-9]+"),
+                    count by (job, host, port) (
+                        label_replace(holdfast_unused_metrics_port, "host", "$1", "instance", "(.*):[0-9]+")),
                     "instance", ":", "host", "port")
           # No node exports the status.
           - record: holdfast:status_missing
@@ -232,10 +233,13 @@ groups:
                 and on (job) holdfast:target_down
                 or on (job) (count without (instance, pod, container, endpoint) (holdfast:target_down)
                     unless on (job) holdfast_lbnode_info)
+                or on (job) (count without (instance, pod) (max_over_time(holdfast_status_known{job="holdfast"}[1d]))
+                    unless on (job) up)
+                or on (job) absent(up{job="holdfast"})
             for: 1m
             labels: {severity: page}
             annotations:
-                summary: "daemons do not answer, and no node can tell the status of the cluster {{ $labels.cluster }}"
+                summary: "daemons do not answer or are not scraped, so no node tells the status of the cluster {{ $labels.cluster }}"
                 action: "on any node: lbctl status; systemctl status lbnode syncd"
                 runbook: /usr/share/doc/holdfast/operation/alerts.md#holdfaststatusunknown
           # Without a status, the alerts that show an outage stand in for it.
