@@ -56,8 +56,18 @@ static void update_announcements(struct hf_bgp *b, struct hf_ms now)
 	free(text);
 }
 
+/* Whether the VIP's state is one that an operator or `vip_nodes` has asked for. */
+static bool is_as_intended(const struct hf_vip *vip)
+{
+	return !vip->is_last_resort && !vip->is_less_preferred &&
+	       (vip->state == HF_VIP_ANNOUNCED || vip->reason == HF_VIP_REASON_NODE_DRAINED ||
+		vip->reason == HF_VIP_REASON_VIP_DRAINED || vip->reason == HF_VIP_REASON_ELSEWHERE);
+}
+
 static void log_vip(const struct hf_vip *vip, uint32_t others)
 {
+	const enum hf_log_level level =
+		is_as_intended(vip) && !vip->is_fault_logged ? HF_LOG_INFO : HF_LOG_NOTICE;
 	char text[HF_ADDRESS_TEXT], more[32] = "";
 
 	hf_vips_format(&vip->facts.prefix, text);
@@ -70,25 +80,32 @@ static void log_vip(const struct hf_vip *vip, uint32_t others)
 		hf_warning("announcing %s%s as less preferred: %s", text, more,
 			   hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_ANNOUNCED)
-		hf_notice("announcing %s%s", text, more);
+		hf_log(level, "announcing %s%s", text, more);
 	else if (vip->state == HF_VIP_DRAINING && vip->reason == HF_VIP_REASON_NO_LEASE)
 		hf_warning("announcing %s%s as a last resort: %s", text, more,
 			   hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_DRAINING)
-		hf_notice("draining %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
+		hf_log(level, "draining %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
 	else if (vip->state == HF_VIP_HELD)
 		hf_warning("holding %s%s back: %s", text, more, hf_vip_reason_text(vip->reason));
 	else if (vip->reason >= HF_VIP_REASON_NODE_DRAINED)
-		hf_notice("withdrawing %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
+		hf_log(level, "withdrawing %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
 	else
 		hf_warning("withdrawing %s%s: %s", text, more, hf_vip_reason_text(vip->reason));
+}
+
+static void mark_as_logged(struct hf_vip *vip)
+{
+	vip->has_changed = false;
+	if (vip->state != HF_VIP_HELD || vip->reason == HF_VIP_REASON_DAMPED)
+		vip->is_fault_logged = !is_as_intended(vip);
 }
 
 /* Logs one line for all VIPs that have changed in the same way. */
 static void log_state_changes(struct hf_announcer *a)
 {
 	for (uint32_t i = 0; i < a->count; i++) {
-		const struct hf_vip *vip = &a->vips[i];
+		struct hf_vip *vip = &a->vips[i];
 		uint32_t others = 0;
 
 		if (!vip->has_changed)
@@ -98,14 +115,15 @@ static void log_state_changes(struct hf_announcer *a)
 
 			if (!other->has_changed || other->state != vip->state ||
 			    other->reason != vip->reason ||
-			    other->is_last_resort != vip->is_last_resort)
+			    other->is_last_resort != vip->is_last_resort ||
+			    other->is_fault_logged != vip->is_fault_logged)
 				continue;
-			other->has_changed = false;
+			mark_as_logged(other);
 			others++;
 		}
-		a->vips[i].has_changed = false;
 		if (vip->state != HF_VIP_HELD || vip->reason == HF_VIP_REASON_DAMPED)
 			log_vip(vip, others);
+		mark_as_logged(vip);
 	}
 }
 
@@ -156,7 +174,7 @@ static void take_over(struct hf_bgp *b)
 		hf_announcer_adopt(&b->announcer, &vip, draining, hf_now());
 	free(text);
 	b->carrier = true;
-	hf_notice("took over %s with %u VIPs", b->config->bgp.device, b->announcer.count);
+	hf_info("took over %s with %u VIPs", b->config->bgp.device, b->announcer.count);
 }
 
 static const struct hf_fixed_key fixed_keys[] = {
@@ -184,7 +202,7 @@ static int reload_config(void *context, bool is_dry_run)
 	hf_config_free(b->config);
 	b->config = next;
 	hf_announcer_set_rules(&b->announcer, &next->bgp, hf_now());
-	hf_notice("reloaded");
+	hf_info("reloaded");
 	return 0;
 }
 
@@ -216,8 +234,8 @@ static void run_loop(struct hf_bgp *b)
 	hf_metrics_start(&b->metrics, &b->loop, &b->config->metrics, HF_METRICS_LBBGP,
 			 hf_bgp_metrics, b);
 	hf_preflight_unblock_signals();
-	hf_notice("node %s, AS %u: BIRD at %s includes %s", b->config->node.name,
-		  b->config->bgp.local_as, b->config->bgp.bird_socket, b->config->bgp.include);
+	hf_info("node %s, AS %u: BIRD at %s includes %s", b->config->node.name,
+		b->config->bgp.local_as, b->config->bgp.bird_socket, b->config->bgp.include);
 	hf_notify_ready();
 	hf_bgp_tick(b);
 	uv_run(&b->loop, UV_RUN_DEFAULT);
@@ -307,7 +325,7 @@ int hf_bgp_run(const struct hf_daemon_options *options, const struct hf_bgp_sett
 	}
 	hf_preflight_unblock_signals();
 	if (!err && b->handed_over)
-		hf_notice("handed over to a new lbbgp");
+		hf_info("handed over to a new lbbgp");
 	else if (!err)
 		hf_notice("stopped; the VIPs are withdrawn, unless somebody still holds the device "
 			  "%s",

@@ -21,6 +21,7 @@
 /* lbbgp 0.5.0 trusts the DECISION lines of the drains file only if it has this line. */
 #define DECISIONS "decisions"
 #define DECISION  "decision " /* followed by: version, 1 if drained or else 0, VIP */
+#define ORIGIN	  "by " /* followed by, with tabs between them: VIP or NODE, time, author, reason */
 
 #define DRAINS_PATH(instance) HF_FORMAT(HF_BGP_STATE_DIRECTORY "/%s.drained", instance)
 #define LEASE_PATH(instance)  HF_FORMAT(HF_BGP_DIRECTORY "/%s.lease", instance)
@@ -63,6 +64,23 @@ static void load_decision(const char *text, struct hf_announcer *a, struct hf_ms
 					  now);
 }
 
+static void load_origin(char *text, struct hf_announcer *a)
+{
+	const char *name = strsep(&text, "\t"), *set_at = strsep(&text, "\t");
+	const char *author = strsep(&text, "\t");
+	struct hf_prefix prefix;
+	struct hf_vip *vip = hf_prefix_parse(name, &prefix) ? NULL : hf_announcer_find(a, &prefix);
+	struct hf_drain_origin *origin = vip ? &vip->origin : &a->origin;
+
+	if (!text || (!vip && strcmp(name, NODE) != 0))
+		return;
+	origin->set_at = strtoull(set_at, NULL, 10);
+	snprintf(origin->author, sizeof(origin->author), "%s", author);
+	snprintf(origin->reason, sizeof(origin->reason), "%s", text);
+	hf_text_sanitize(origin->author);
+	hf_text_sanitize(origin->reason);
+}
+
 void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms now)
 {
 	char *text = hf_file_read(DRAINS_PATH(instance));
@@ -72,6 +90,8 @@ void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms n
 	while (text && (line = strsep(&rest, "\n"))) {
 		if (strncmp(line, DECISION, strlen(DECISION)) == 0)
 			load_decision(line + strlen(DECISION), a, now);
+		else if (strncmp(line, ORIGIN, strlen(ORIGIN)) == 0)
+			load_origin(line + strlen(ORIGIN), a);
 		else if (strcmp(line, NODE) == 0)
 			hf_announcer_drain(a, NULL, true, now);
 		else if (hf_prefix_parse(line, &vip) == 0)
@@ -80,17 +100,25 @@ void hf_drains_load(const char *instance, struct hf_announcer *a, struct hf_ms n
 	free(text);
 }
 
+static void write_drain(FILE *out, const char *name, const struct hf_drain_origin *origin)
+{
+	fprintf(out, "%s\n", name);
+	if (origin->set_at)
+		fprintf(out, ORIGIN "%s\t%llu\t%s\t%s\n", name, (unsigned long long)origin->set_at,
+			origin->author, origin->reason);
+}
+
 static void write_drains(FILE *out, const struct hf_announcer *a)
 {
 	char text[HF_ADDRESS_TEXT];
 
 	if (a->drained)
-		fprintf(out, NODE "\n");
+		write_drain(out, NODE, &a->origin);
 	fprintf(out, DECISIONS "\n");
 	for (const struct hf_vip *vip = a->vips; vip < a->vips + a->count; vip++) {
 		hf_vips_format(&vip->facts.prefix, text);
 		if (vip->drained)
-			fprintf(out, "%s\n", text);
+			write_drain(out, text, &vip->origin);
 		if (vip->decision.version)
 			fprintf(out, DECISION "%llu %d %s\n",
 				(unsigned long long)vip->decision.version, vip->decision.is_drained,

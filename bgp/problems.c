@@ -318,5 +318,7 @@ void hf_problems_log(const struct hf_problems *previous, const struct hf_problem
 		    current->code[i] != HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET)
 			hf_warning("%s", current->text[i]);
 	if (previous->count && !current->count)
-		hf_notice("BIRD exports all VIPs to all peers");
+		hf_log(previous->code[0] == HOLDFAST__PROBLEM__BIRD_NOT_KNOWN_YET ? HF_LOG_INFO
+										  : HF_LOG_NOTICE,
+		       "BIRD exports all VIPs to all peers");
 }

@@ -21,6 +21,7 @@
 #include "proto/bgp.pb-c.h"
 
 #define VIPS_PER_PAGE 200 /* a reply with this many VIPs fits a packet easily */
+#define DRAIN_SIZE    2	  /* the texts of a drain need the room of so many VIPs */
 #define SESSIONS_MAX  64  /* per reply */
 
 static bool reply_result(const char *error, struct hf_connection *to)
@@ -162,6 +163,15 @@ static bool handle_lease(struct hf_bgp *b, const Holdfast__Lease *lease, struct 
 	return hf_connection_send_body(to, &body.base) == 0;
 }
 
+static void set_origin(struct hf_drain_origin *origin, const Holdfast__DrainVip *request)
+{
+	origin->set_at = hf_wall_clock();
+	snprintf(origin->author, sizeof(origin->author), "%s", request->author);
+	snprintf(origin->reason, sizeof(origin->reason), "%s", request->reason);
+	hf_text_sanitize(origin->author);
+	hf_text_sanitize(origin->reason);
+}
+
 static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *request)
 {
 	bool all = !request->address.len;
@@ -178,10 +188,13 @@ static const char *drain_vip(struct hf_bgp *b, const Holdfast__DrainVip *request
 		hf_announcer_set_decision(
 			&b->announcer, &prefix,
 			(struct hf_vip_decision){ request->decision, request->drained }, hf_now());
-	hf_notice("%s %s, by %s%s%s", all ? "all VIPs" : hf_vips_format(&prefix, text),
-		  request->drained ? "drained" : "not drained any more",
-		  request->author[0] ? request->author : "an operator",
-		  request->reason[0] ? ": " : "", request->reason);
+	set_origin(all ? &b->announcer.origin : &hf_announcer_find(&b->announcer, &prefix)->origin,
+		   request);
+	hf_log_change(HF_LOG_NOTICE,
+		      HF_FORMAT("%s %s%s", all ? "all VIPs" : hf_vips_format(&prefix, text),
+				request->drained ? "drained" : "not drained any more",
+				request->decision ? "" : HF_FORMAT(" on %s", b->config->node.name)),
+		      request->author, request->reason);
 	hf_bgp_tick(b);
 	if (hf_drains_save(b->options.instance, &b->announcer) < 0)
 		return "done, but a restart of lbbgp will undo it; see its log";
@@ -193,6 +206,7 @@ static struct {
 	Holdfast__VipState vips[VIPS_PER_PAGE], *vip_list[VIPS_PER_PAGE];
 	char addresses[VIPS_PER_PAGE][HF_ADDRESS_TEXT];
 	Holdfast__OtherRoute other_routes[VIPS_PER_PAGE];
+	Holdfast__NodeDrain drains[VIPS_PER_PAGE], node_drain;
 	char other_prefixes[VIPS_PER_PAGE][HF_ADDRESS_TEXT];
 	Holdfast__SessionState sessions[SESSIONS_MAX], *session_list[SESSIONS_MAX];
 	char *interfaces[SESSIONS_MAX][HF_LINK_INTERFACES];
@@ -226,6 +240,17 @@ static Holdfast__OtherRoute *fill_other_route(const struct hf_bgp *b, const stru
 	return to;
 }
 
+/* Returns `to`, or NULL if the origin is unknown. */
+static Holdfast__NodeDrain *fill_drain(const struct hf_drain_origin *origin,
+				       Holdfast__NodeDrain *to)
+{
+	holdfast__node_drain__init(to);
+	to->author = (char *)origin->author;
+	to->reason = (char *)origin->reason;
+	to->set_at = origin->set_at;
+	return origin->set_at ? to : NULL;
+}
+
 static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t i, struct hf_ms now)
 {
 	const struct hf_vip_set *set = hf_vip_sets_find(&b->sets, &vip->facts.prefix);
@@ -245,6 +270,7 @@ static void fill_vip(const struct hf_bgp *b, const struct hf_vip *vip, uint32_t 
 	to->needed = vip->facts.needed;
 	to->service = (char *)vip->facts.service;
 	to->drained = vip->drained;
+	to->drain = vip->drained ? fill_drain(&vip->origin, &page.drains[i]) : NULL;
 	to->wanted = vip->facts.nodes;
 	to->elsewhere = is_elsewhere(vip);
 	to->last_resort = vip->is_last_resort;
@@ -376,11 +402,14 @@ static bool reply_state(const struct hf_bgp *b, uint32_t from, struct hf_connect
 	Holdfast__BgpState body = HOLDFAST__BGP_STATE__INIT;
 	const struct hf_announcer *a = &b->announcer;
 	struct hf_ms now = hf_now();
-	uint32_t count = 0, next;
+	uint32_t count = 0, used = 0, next;
 
-	for (next = from; next < a->count && count < VIPS_PER_PAGE; next++)
-		if (!hf_vip_is_gone(&a->vips[next]))
-			fill_vip(b, &a->vips[next], count++, now);
+	for (next = from; next < a->count && used < VIPS_PER_PAGE; next++) {
+		if (hf_vip_is_gone(&a->vips[next]))
+			continue;
+		fill_vip(b, &a->vips[next], count++, now);
+		used += 1 + DRAIN_SIZE * a->vips[next].drained;
+	}
 	body.vips = page.vip_list;
 	body.n_vips = count;
 	body.next = next < a->count ? next : 0;
@@ -398,6 +427,7 @@ static bool reply_state(const struct hf_bgp *b, uint32_t from, struct hf_connect
 	body.why_not = (char *)b->not_ready_reason;
 	body.draining = a->draining;
 	body.drained = a->drained;
+	body.drain = a->drained ? fill_drain(&a->origin, &page.node_drain) : NULL;
 	fill_bird(b, &body);
 	fill_problems(b, &body, now);
 	fill_bgp_counters(b, &body);

@@ -29,7 +29,7 @@ static const struct {
 	{ "overrides.json", "@ overrides --json" },
 	{ "counters.json", "@ counters --json" },
 	{ "flows.txt", "@ flows" },
-	{ "events.txt", "@ events --count 2000" },
+	{ "events.txt", "@ events --all --count 2000" },
 	{ "doctor.txt", "@ doctor" },
 	{ "uname.txt", "uname -a; cat /etc/os-release" },
 	{ "links.txt", "ip -d -s link" },

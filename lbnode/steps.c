@@ -50,7 +50,7 @@ static void run_loop(struct hf_parts *p)
 	hf_changes_start(p->changes);
 	hf_own_backend_tick(&p->own_backend);
 	hf_preflight_unblock_signals();
-	hf_planner_log(p->planner, "forwarding");
+	hf_planner_log(p->planner, HF_LOG_NOTICE, "forwarding");
 	hf_notify_ready();
 	/* Return to the kernel the megabytes of heap that libbpf used to load the BPF programs. */
 	malloc_trim(0);

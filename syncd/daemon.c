@@ -297,7 +297,7 @@ static void apply_config(struct daemon *d, const struct hf_config *next,
 	hf_seeds_reload(&d->seeds);
 	hf_sync_set_self(d->syncd.sync, f->config, f->tables, next->node.weight,
 			 d->syncd.sync->serving, hf_now_us());
-	hf_notice("reloaded: %u keys, %u seeds", keys->count, next->cluster.seed_count);
+	hf_info("reloaded: %u keys, %u seeds", keys->count, next->cluster.seed_count);
 }
 
 static int reload_config(void *context, bool is_dry_run)
@@ -386,9 +386,9 @@ static int open_all(struct daemon *d, const struct passwd *user)
 		return err;
 	start_loop(d);
 	check_files(d);
-	hf_notice("node %s of cluster %s at %s, datagrams of %u bytes", d->syncd.config->node.name,
-		  d->syncd.config->cluster.name,
-		  HF_ENDPOINT_STR(&d->endpoint.address, d->endpoint.port), route.datagram_size);
+	hf_info("node %s of cluster %s at %s, datagrams of %u bytes", d->syncd.config->node.name,
+		d->syncd.config->cluster.name,
+		HF_ENDPOINT_STR(&d->endpoint.address, d->endpoint.port), route.datagram_size);
 	return 0;
 }
 

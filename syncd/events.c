@@ -63,8 +63,10 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 		log_conflict(sync, e);
 		return;
 	case HF_EVENT_JOINED:
-		hf_notice("member %s (%s) is new: %s", e->member->facts.name,
-			  PLACE(e->member->facts.endpoint), hf_member_state_name(e->member->state));
+		/* A node that starts meets all others. */
+		hf_log(sync->joiner.readiness >= HF_READY_FIRST ? HF_LOG_NOTICE : HF_LOG_INFO,
+		       "member %s (%s) is new: %s", e->member->facts.name,
+		       PLACE(e->member->facts.endpoint), hf_member_state_name(e->member->state));
 		return;
 	case HF_EVENT_MEMBER:
 		log_state(sync, e);
@@ -78,12 +80,13 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 			 e->member->facts.name);
 		return;
 	case HF_EVENT_VIEW:
-		hf_notice("epoch %u: %u nodes own the records", sync->view.epoch,
-			  sync->view.current.count);
+		hf_info("epoch %u: %u nodes own the records", sync->view.epoch,
+			sync->view.current.count);
 		return;
 	case HF_EVENT_SETTLED:
-		hf_notice("epoch %u: records are handed over%s%s", sync->view.epoch,
-			  e->reason ? " only in part: " : "", e->reason ? e->reason : "");
+		hf_log(e->reason ? HF_LOG_NOTICE : HF_LOG_INFO,
+		       "epoch %u: records are handed over%s%s", sync->view.epoch,
+		       e->reason ? " only in part: " : "", e->reason ? e->reason : "");
 		return;
 	case HF_EVENT_FETCH:
 		hf_warning("fetching a snapshot failed: %s; asking the next owner", e->reason);
@@ -94,7 +97,8 @@ void hf_log_event(const struct hf_sync *sync, const struct hf_event *e)
 		       hf_member_state_name(e->old_state));
 		return;
 	case HF_EVENT_READINESS:
-		hf_notice("%s", hf_readiness_name(sync->joiner.readiness));
+		hf_log(sync->joiner.readiness == HF_READY_TIMEOUT ? HF_LOG_NOTICE : HF_LOG_INFO,
+		       "%s", hf_readiness_name(sync->joiner.readiness));
 		return;
 	case HF_EVENT_NEW_BOOT_ID:
 		hf_warning("this machine was stopped for a while, or started from a snapshot: "

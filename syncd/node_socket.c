@@ -4,6 +4,7 @@
 #include <errno.h>
 #include <stdlib.h>
 
+#include "lib/base/format.h"
 #include "lib/base/lateness.h"
 #include "lib/base/log.h"
 #include "lib/daemon/log_message.h"
@@ -105,7 +106,7 @@ static bool handle_hello(struct hf_node_socket *n, struct hf_node_client *c,
 	if (n->lbnode && n->lbnode != c)
 		hf_connection_close(n->lbnode->connection, "replaced by a newer connection");
 	uv_timer_stop(&n->grace);
-	hf_notice("%s is connected%s", program, hello->serving ? "" : ", and does not serve yet");
+	hf_info("%s is connected%s", program, hello->serving ? "" : ", and does not serve yet");
 	n->lbnode = c;
 	hf_node_client_set_lbnode(c);
 	apply_node_state(n, hello);
@@ -178,7 +179,7 @@ static const char *forget_node(struct hf_sync *sync, const Holdfast__Forget *for
 		return "it is alive: only a node that is gone can be forgotten";
 	if (err == -EAGAIN)
 		return "its flows are still being handed over: try again in half a minute";
-	hf_notice("forgot %s, by %s", forget->name, forget->author);
+	hf_log_change(HF_LOG_NOTICE, HF_FORMAT("forgot %s", forget->name), forget->author, "");
 	return "";
 }
 

@@ -181,6 +181,7 @@ bool hf_announcer_apply_decisions(struct hf_announcer *a)
 			continue;
 		vip->decision = vip->facts.decision;
 		vip->drained = vip->decision.is_drained;
+		vip->origin.set_at = 0;
 		has_changed = true;
 	}
 	return has_changed;

@@ -100,6 +100,14 @@ enum hf_vip_reason {
 	HF_VIP_REASON_DAMPED,
 };
 
+#define HF_ORIGIN_TEXT_SIZE 121 /* fits the longest author or reason that lbctl accepts */
+
+/* Who has asked for a drain, and why. */
+struct hf_drain_origin {
+	uint64_t set_at; /* in ms since 1970; 0: unknown, since the drain has come by a lease */
+	char author[HF_ORIGIN_TEXT_SIZE], reason[HF_ORIGIN_TEXT_SIZE];
+};
+
 /* An operator's decision to drain or undrain a VIP on all nodes. */
 struct hf_vip_decision {
 	uint64_t version; /* 0: there was no decision */
@@ -134,8 +142,10 @@ struct hf_vip {
 	bool is_in_lease;	  /* the last lease lists the VIP */
 	bool drained;		  /* an operator has drained this VIP */
 	struct hf_vip_decision decision; /* the last cluster-wide drain decision that was applied */
-	bool has_changed; /* the state has changed since the caller cleared this flag */
-	bool damped;	  /* the VIP is held until its penalty is low enough */
+	struct hf_drain_origin origin;	 /* set by the caller */
+	bool has_changed;     /* the state has changed since the caller cleared this flag */
+	bool is_fault_logged; /* for the caller: its last message about the VIP was of a fault */
+	bool damped;	      /* the VIP is held until its penalty is low enough */
 	/* No router accepts routes of the VIP's family from this node (sent.h). */
 	bool has_no_router;
 	/* BIRD did not send the VIP to routers when it was last announced (sent.h). */
@@ -160,10 +170,11 @@ struct hf_announcer {
 	struct hf_vip *vips;	    /* sorted by prefix */
 	uint32_t count;
 	struct hf_ms lease_until;
-	bool has_lease;	     /* a lease has arrived since the start */
-	bool ready;	     /* the node is ready, according to the last lease */
-	bool draining;	     /* lbnode is draining, according to the last lease */
-	bool drained;	     /* an operator has drained all VIPs of this node */
+	bool has_lease;		       /* a lease has arrived since the start */
+	bool ready;		       /* the node is ready, according to the last lease */
+	bool draining;		       /* lbnode is draining, according to the last lease */
+	bool drained;		       /* an operator has drained all VIPs of this node */
+	struct hf_drain_origin origin; /* of that drain; set by the caller */
 	bool is_disabled[2]; /* an operator has disabled our protocol of IPv4, or IPv6, in BIRD */
 	/* VIPs of removed services are being dropped, to get below a router's prefix limit
 	 * (sent.h). */

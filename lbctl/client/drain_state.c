@@ -24,6 +24,14 @@ const char *hf_drain_text(const Holdfast__NodeFacts *f, char text[HF_DRAIN_TEXT]
 	return text;
 }
 
+const char *hf_vip_drain_text(const Holdfast__NodeDrain *d, char text[HF_DRAIN_TEXT])
+{
+	snprintf(text, HF_DRAIN_TEXT, "drained by %s%s%s",
+		 d && d->author[0] ? d->author : "an operator", d && d->reason[0] ? ": " : "",
+		 d ? d->reason : "");
+	return text;
+}
+
 const char *hf_drain_pending_step(const Holdfast__NodeState *state)
 {
 	if (state->owner)

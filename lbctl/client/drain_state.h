@@ -11,6 +11,10 @@
 const char *hf_drain_text(const Holdfast__NodeFacts *facts, char text[HF_DRAIN_TEXT]);
 #define HF_DRAINED_BY(facts) hf_drain_text(facts, (char[HF_DRAIN_TEXT]){ "" })
 
+/* The same for a drain of VIPs, which may be NULL. It has no time, so that all nodes agree. */
+const char *hf_vip_drain_text(const Holdfast__NodeDrain *drain, char text[HF_DRAIN_TEXT]);
+#define HF_VIP_DRAINED_BY(drain) hf_vip_drain_text(drain, (char[HF_DRAIN_TEXT]){ "" })
+
 /* Returns what the drain still waits for, or NULL if it is done. The texts are constants, so their
  * pointers can be compared. */
 const char *hf_drain_pending_step(const Holdfast__NodeState *state);

@@ -137,19 +137,6 @@ struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluste
 	return events;
 }
 
-void hf_events_drop_before(struct hf_events *events, int64_t since_ms)
-{
-	uint32_t kept = 0;
-
-	HF_EACH_IN (event, events->list, events->count) {
-		if ((int64_t)event->entry->at_ms >= since_ms)
-			events->list[kept++] = *event;
-		else
-			holdfast__log_entry__free_unpacked(event->entry, NULL);
-	}
-	events->count = kept;
-}
-
 void hf_events_free(struct hf_events *events)
 {
 	for (uint32_t i = 0; i < events->count; i++)

@@ -41,8 +41,6 @@ struct hf_events hf_logs_read(const char *instance, struct hf_log_sources *sourc
 /* Reads the logs once, of all daemons in the cluster that have not already failed to answer. The
  * caller frees the result with hf_events_free(). */
 struct hf_events hf_logs_of_cluster(const char *instance, const struct hf_cluster *cluster);
-/* Frees and removes the entries before this time, in ms since 1970. */
-void hf_events_drop_before(struct hf_events *events, int64_t since_ms);
 void hf_events_free(struct hf_events *events);
 
 json_t *hf_json_of_event(const struct hf_event *event);

@@ -87,13 +87,16 @@ const struct hf_command hf_monitoring_commands[] = {
 					    "with --since)"),
 			HF_OPTION_WITH_HELP("since", "Show only messages from TIME on"),
 			HF_OPTION_WITH_HELP("follow", "Keep printing new messages"),
+			HF_OPTION_WITH_HELP(
+				"all", "Include routine messages, such as the steps of a start"),
 			HF_VIEW_OPTIONS),
 		.summary = "Show the latest log messages of all nodes",
 		.details = "TIME is a duration such as 10m or 1h30m, a time such as 14:05 or "
 			   "\"2026-03-01 14:05\", today or yesterday. Each daemon keeps its last "
 			   "512 messages, until it restarts.\n"
 			   "On a terminal, an event that several nodes report is one line, and "
-			   "counts once. A pipe and --json get each node's message.",
+			   "counts once. A pipe and --json get each node's message, but an "
+			   "operator's change only once, unless --all is given.",
 		.examples = "lbctl events -f\n"
 			    "lbctl events --since 10m",
 		.api_parameters = "",

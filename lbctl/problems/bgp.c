@@ -3,10 +3,12 @@
 #include <stdio.h>
 #include <string.h>
 
+#include "lbctl/client/drain_state.h"
 #include "lbctl/client/exported_vips.h"
 #include "lbctl/problems/find.h"
 #include "lbctl/client/vip_nodes.h"
 #include "lib/base/format.h"
+#include "lib/base/time.h"
 
 static bool lacks_backends(const struct hf_node *n)
 {
@@ -95,13 +97,27 @@ static void find_other_route(struct hf_problems *problems, const struct hf_node 
 			       HF_OTHER_ROUTE_TEXT(v));
 }
 
+/* `vip` is NULL for all VIPs of the node. */
+static void report_drain(struct hf_problems *problems, const struct hf_node *n, const char *vip,
+			 const Holdfast__NodeDrain *drain)
+{
+	const char *remedy = vip ? HF_FORMAT("lbctl undrain service %s", vip)
+				 : HF_FORMAT("lbctl undrain service all --node %s", n->name);
+	struct hf_problem *problem = hf_problem_add(
+		problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n, remedy, "%s %s %s",
+		vip ?: "all of its VIPs", vip ? "is" : "are", HF_VIP_DRAINED_BY(drain));
+	const uint64_t now = hf_wall_clock();
+
+	problem->vip = vip;
+	if (drain && drain->set_at < now)
+		problem->lasted_ms = now - drain->set_at;
+}
+
 static void find_drained_or_held_vip(struct hf_problems *problems, const struct hf_node *n,
 				     const Holdfast__VipState *v)
 {
 	if (v->drained)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n,
-			       HF_FORMAT("lbctl undrain service %s", v->address),
-			       "%s is drained by an operator", v->address);
+		report_drain(problems, n, v->address, v->drain);
 	else if (hf_vip_is(v, HF_VIP_HELD))
 		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_HELD, HF_FAULT, n, "lbctl events",
 			       "%s is held for another %s: %s", v->address,
@@ -147,9 +163,7 @@ void hf_find_bgp_problems(struct hf_problems *problems, const struct hf_node *n)
 	if (n->lbnode)
 		find_unattached_interfaces(problems, n);
 	if (n->lbbgp->drained)
-		hf_problem_add(problems, HOLDFAST__PROBLEM__VIP_DRAINED, HF_MAINTENANCE, n,
-			       HF_FORMAT("lbctl undrain service all --node %s", n->name),
-			       "all of its VIPs are drained by an operator");
+		report_drain(problems, n, NULL, n->lbbgp->drain);
 	HF_EACH (v, n->lbbgp, vips)
 		find_drained_or_held_vip(problems, n, v);
 }

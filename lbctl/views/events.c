@@ -19,7 +19,8 @@
 #define REFRESH_ROUNDS 10 /* polls after which the list of nodes is updated */
 /* Polls for which --follow waits for other nodes to report the same event. */
 #define WAIT_ROUNDS 3
-#define NAMES_MAX   4 /* most node names on one line */
+#define NAMES_MAX   4	/* most node names on one line */
+#define CHANGES_MAX 256 /* remembered, to find their repeats by other nodes */
 
 static void print_line(int64_t at_ms, const char *nodes, Holdfast__Program program, uint32_t level,
 		       const char *text)
@@ -104,6 +105,43 @@ static void find_sources(const struct hf_context *c, struct hf_event_feed *feed)
 		hf_logs_add_node(&feed->sources, n);
 }
 
+/* Whether each line names all nodes that report its event. */
+static bool is_merged(const struct hf_context *c)
+{
+	return !c->json && hf_screen_width();
+}
+
+/* Whether another node has reported the same change. */
+static bool is_repeated_change(struct hf_event_feed *feed, const struct hf_event *e)
+{
+	const uint32_t known = feed->changes.count;
+	bool is_repeated;
+
+	if (!e->entry->is_change)
+		return false;
+	hf_merged_events_add(&feed->changes, e);
+	is_repeated = feed->changes.count == known;
+	hf_merged_events_trim(&feed->changes, CHANGES_MAX);
+	return is_repeated;
+}
+
+/* Frees and removes the messages that are too old and, without --all, those that are routine. */
+static void filter_events(struct hf_event_feed *feed, const struct hf_context *c,
+			  struct hf_events *events)
+{
+	uint32_t kept = 0;
+
+	HF_EACH_IN (e, events->list, events->count) {
+		if ((int64_t)e->entry->at_ms >= feed->since_ms &&
+		    (c->all || (e->entry->level < HF_LOG_INFO &&
+				(is_merged(c) || !is_repeated_change(feed, e)))))
+			events->list[kept++] = *e;
+		else
+			holdfast__log_entry__free_unpacked(e->entry, NULL);
+	}
+	events->count = kept;
+}
+
 /* Returns the messages since the last call. */
 static struct hf_events read_feed(struct hf_event_feed *feed, const struct hf_context *c)
 {
@@ -112,7 +150,7 @@ static struct hf_events read_feed(struct hf_event_feed *feed, const struct hf_co
 	if (feed->polls++ % REFRESH_ROUNDS == 0)
 		find_sources(c, feed);
 	events = hf_logs_read(c->instance, &feed->sources);
-	hf_events_drop_before(&events, feed->since_ms);
+	filter_events(feed, c, &events);
 	return events;
 }
 
@@ -121,6 +159,12 @@ void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *c,
 	struct hf_events events = read_feed(feed, c);
 
 	show_events(c, &events, max_count);
+}
+
+void hf_event_feed_free(struct hf_event_feed *feed)
+{
+	hf_merged_events_free(&feed->changes);
+	free(feed->sources.list);
 }
 
 static bool is_any_silent(const struct hf_event_feed *feed)
@@ -196,13 +240,13 @@ int hf_command_events(const struct hf_context *c)
 			 "holdfast?");
 	else
 		status = is_any_silent(&feed) ? HF_EXIT_DEGRADED : HF_EXIT_OK;
-	hf_events_drop_before(&events, feed.since_ms);
+	filter_events(&feed, c, &events);
 	if (status == HF_EXIT_UNKNOWN)
 		hf_events_free(&events);
-	else if (c->json || !hf_screen_width())
+	else if (!is_merged(c))
 		show_each(c, &feed, &events, max);
 	else
 		show_merged(c, &feed, &events, max);
-	free(feed.sources.list);
+	hf_event_feed_free(&feed);
 	return status;
 }

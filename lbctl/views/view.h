@@ -7,7 +7,7 @@
 #include <jansson.h>
 
 #include "lbctl/client/cluster.h"
-#include "lbctl/client/logs.h"
+#include "lbctl/client/merged_events.h"
 #include "lbctl/command.h"
 #include "lbctl/views/table.h"
 
@@ -64,10 +64,10 @@ int hf_totals_print(const struct hf_context *context);
  * status. */
 int hf_rate_history_print(const struct hf_context *context);
 
-/* Remembers how far each daemon's log has been read. Must be zeroed before use. The owner frees
- * `sources.list`. */
+/* Remembers how far each daemon's log has been read. Must be zeroed before use. */
 struct hf_event_feed {
 	struct hf_log_sources sources;
+	struct hf_merged_events changes; /* the last ones that were printed */
 	uint32_t polls;
 	int64_t since_ms; /* earlier messages are omitted; in ms since 1970 */
 };
@@ -75,5 +75,6 @@ struct hf_event_feed {
 /* Prints the messages since the last call, sorted by time, but only the last `max_count`. */
 void hf_event_feed_print(struct hf_event_feed *feed, const struct hf_context *context,
 			 uint32_t max_count);
+void hf_event_feed_free(struct hf_event_feed *feed);
 
 #endif

@@ -91,7 +91,7 @@ static void close_stream(void *context)
 
 	if (s->drops)
 		hf_trace_feed_close(s->drops);
-	free(s->events.sources.list);
+	hf_event_feed_free(&s->events);
 	free(s->text);
 	free(s);
 	streams--;

@@ -191,12 +191,13 @@ static struct hf_node_drain drain_from_override(const struct hf_override *stored
 	return drain;
 }
 
-static void log_drain(bool draining, const char *author, const char *reason)
+static void log_drain(enum hf_log_level level, bool draining, const char *author,
+		      const char *reason)
 {
-	hf_notice("%s%s%s%s%s",
-		  draining ? "draining: this node owns no records any more, but keeps forwarding"
-			   : "in service again",
-		  author[0] ? "; by " : "", author, reason[0] ? ": " : "", reason);
+	hf_log(level, "%s%s%s%s%s",
+	       draining ? "draining: this node owns no records any more, but keeps forwarding"
+			: "in service again",
+	       author[0] ? "; by " : "", author, reason[0] ? ": " : "", reason);
 }
 
 /* Recomputes whether the node drains, and returns whether that has changed. `author` and `reason`
@@ -215,8 +216,10 @@ static bool update_drain(struct hf_readiness *r, const char *author, const char 
 	r->idle_since = hf_now();
 	hf_sync_client_set_draining(r->deps.sync, draining);
 	hf_lease_client_renew_soon(r->deps.lease_client);
-	log_drain(draining, draining ? r->drain.author : author,
-		  draining ? r->drain.reason : reason);
+	/* A stored drain is logged as a change by the node that has set or ended it. */
+	log_drain(stored || r->was_drain_stored ? HF_LOG_INFO : HF_LOG_NOTICE, draining,
+		  draining ? r->drain.author : author, draining ? r->drain.reason : reason);
+	r->was_drain_stored = stored;
 	return true;
 }
 

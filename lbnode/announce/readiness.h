@@ -55,6 +55,7 @@ struct hf_readiness {
 	struct hf_ms last_alone; /* 0: never */
 	bool draining;
 	struct hf_node_drain drain; /* while draining: an operator's, or else the transient one */
+	bool was_drain_stored;
 	bool has_transient_drain;
 	struct hf_node_drain transient_drain;
 	uint64_t forwarded_packets, relayed_packets; /* the counters at the last poll */

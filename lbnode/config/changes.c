@@ -195,6 +195,8 @@ static void record_reload(struct hf_changes *c, const struct request *request)
 	else
 		hf_rollout_on_reloaded(&c->rollout, &request->reload, &reload->active_digest,
 				       reload->summary, hf_now());
+	if (!request->restores_goal)
+		hf_messages_log_reload(&request->reload, reload->summary);
 	/* An operator has made a new change, so stop reporting the one that was dropped. */
 	if (request->requester.reply && !request->reload.is_catch_up)
 		c->lost_decision.report_until.ms = 0;
@@ -395,7 +397,7 @@ static void start_confirm(struct hf_changes *c, struct request *request)
 			       "");
 		return;
 	}
-	hf_notice("configuration confirmed by %s", request->reload.author);
+	hf_log_change(HF_LOG_NOTICE, "configuration confirmed", request->reload.author, "");
 	if (tick_rollout(c, HF_MS(0)))
 		restore_and_reload(c, request, true);
 	else

@@ -39,7 +39,7 @@ void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout 
 			  (uint32_t)((hf_rollout_confirm_left_ms(r, hf_now()) + 999) / 1000));
 		return;
 	case HF_CONFIG_EVENT_CONFIRMED_ELSEWHERE:
-		hf_notice("configuration confirmed on another node");
+		hf_info("configuration confirmed on another node");
 		return;
 	case HF_CONFIG_EVENT_BEHIND:
 		hf_notice("this node has missed an `lbctl apply`, and catches up");
@@ -76,6 +76,27 @@ void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout 
 	}
 }
 
+void hf_messages_log_reload(const struct hf_reload_request *request, const char *summary)
+{
+	/* These are logged as a catch-up and as a rollback. */
+	if (request->is_catch_up || request->is_undo)
+		return;
+	hf_log_change(HF_LOG_NOTICE,
+		      HF_FORMAT("configuration %s%s", request->is_from_apply ? "applied" : "loaded",
+				request->is_canary ? " as a canary" : ""),
+		      request->author, summary);
+}
+
+/* Returns the operator's rollback that this node follows by gossip, or NULL. */
+static const struct hf_revision *find_rollback(const struct hf_rollout *r)
+{
+	const struct hf_revision *head = r->history.list;
+	const struct hf_revision *loaded =
+		hf_revisions_find(&r->history, r->journal.list[0].revision);
+
+	return loaded && loaded->is_undone && head->kind == HF_REVISION_ROLLBACK ? head : NULL;
+}
+
 /* Returns why this node replaces the configuration that it has loaded, when no operator has given a
  * reason. */
 static const char *explain_restore(const struct hf_rollout *r)
@@ -98,15 +119,21 @@ static const char *explain_restore(const struct hf_rollout *r)
 void hf_messages_log_restore(const struct hf_rollout *r, const char *author, const char *reason)
 {
 	const bool is_rollback = !r || r->goal.revision < r->journal.list[0].revision;
-
 	/* The author is "lbnode" if no request, but gossip or a timeout, has caused the restore. */
-	if (r && !reason[0] && strcmp(author, "lbnode") == 0)
+	const bool is_automatic = r && !reason[0] && strcmp(author, "lbnode") == 0;
+	const struct hf_revision *rollback = is_automatic ? find_rollback(r) : NULL;
+
+	if (rollback) {
+		author = rollback->author;
+		reason = rollback->summary;
+	} else if (is_automatic) {
 		reason = r->goal.is_missed && !is_rollback ? "it had missed that"
 							   : explain_restore(r);
-	hf_warning("%s, by %s%s%s",
-		   is_rollback ? "rolled back to the previous configuration"
-			       : "took the last change again",
-		   author, reason[0] ? ": " : "", reason);
+	}
+	hf_log_change(HF_LOG_WARNING,
+		      is_rollback ? "rolled back to the previous configuration"
+				  : "took the last change again",
+		      author, reason);
 }
 
 void hf_messages_warn_of_file_effects(const char *config_path,

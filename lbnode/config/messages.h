@@ -22,6 +22,8 @@ struct hf_lost_decision {
 /* Logs an event of the rollout. Also fills in `lost` if the event is about a lost decision. */
 void hf_messages_log_event(enum hf_rollout_event event, const struct hf_rollout *rollout,
 			   struct hf_lost_decision *lost);
+/* Logs who has loaded a configuration, and `summary` of what has changed. */
+void hf_messages_log_reload(const struct hf_reload_request *request, const char *summary);
 /* Logs why lbnode has rewritten the configuration file with a stored text. That text is the one
  * that `rollout` says this node should run. If `rollout` is NULL, it is simply the previous
  * text. */

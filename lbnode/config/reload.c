@@ -206,7 +206,7 @@ static void finish_reload(struct hf_reload *r, int err)
 		r->applied_at = hf_now();
 		r->active_digest = r->next_digest;
 		r->active_settings = r->next_settings;
-		hf_planner_log(r->deps.planner, "reloaded");
+		hf_planner_log(r->deps.planner, HF_LOG_INFO, "reloaded");
 	}
 	r->is_reloading = false;
 	r->on_done(r->context, r->error);
@@ -237,9 +237,9 @@ static void finish_change(struct hf_reload *r, int err)
 		r->file_stats_digest = 0; /* makes the next poll try again */
 	} else {
 		hf_saved_config_update_files(lbnode->instance, lbnode->config);
-		hf_planner_log(r->deps.planner, lbnode->config->service_file_count
-							? "service files read"
-							: "lists of clients read");
+		hf_planner_log(r->deps.planner, HF_LOG_NOTICE,
+			       lbnode->config->service_file_count ? "service files read"
+								  : "lists of clients read");
 	}
 	if (err)
 		hf_config_free(r->next);

@@ -106,9 +106,10 @@ static const char *activate_backend(const struct hf_plan *plan, struct hf_health
 		hf_health_set_preferred(health, pool->config->name, &backend->member, hf_now());
 		add_entry(effect,
 			  hf_active_find_entry(hf_shared_store(shared), pool->config->name));
-		hf_notice("backend %s of pool %s is preferred, by %.120s%s%.120s",
-			  backend->member.name, pool->config->name, request->author,
-			  request->reason[0] ? ": " : "", request->reason);
+		hf_log_change(HF_LOG_NOTICE,
+			      HF_FORMAT("backend %s of pool %s is preferred", backend->member.name,
+					pool->config->name),
+			      request->author, request->reason);
 		error = NULL;
 	}
 	return error;
@@ -154,10 +155,13 @@ static const char *parse_override(const Holdfast__OverrideSet *request, struct h
 
 static void log_override(const struct hf_override *o, bool has_ended)
 {
-	hf_notice("override: %s %s%s%s%s, by %s%s%s", o->target, hf_override_action_name(o->action),
-		  o->weight ? HF_FORMAT(" %u", o->weight) : "",
-		  o->hold[0] ? HF_FORMAT(" (hold %s)", o->hold) : "", has_ended ? " ended" : "",
-		  o->author, o->reason[0] ? ": " : "", o->reason);
+	hf_log_change(HF_LOG_NOTICE,
+		      HF_FORMAT("override: %s %s%s%s%s", o->target,
+				hf_override_action_name(o->action),
+				o->weight ? HF_FORMAT(" %u", o->weight) : "",
+				o->hold[0] ? HF_FORMAT(" (hold %s)", o->hold) : "",
+				has_ended ? " ended" : ""),
+		      o->author, o->reason);
 }
 
 /* Returns the decision in the override's entry. It has no action unless it is in force. */

@@ -47,8 +47,8 @@ static void learn_drains(struct hf_drain_sync *drains, const struct hf_kv_access
 	if (!services && !backends)
 		return;
 	drains->vips_changed(drains->context);
-	hf_notice("learned from the cluster that %u services and %u backends still drain", services,
-		  backends);
+	hf_info("learned from the cluster that %u services and %u backends still drain", services,
+		backends);
 }
 
 /* Learns drains from the KV store whenever its digest has changed, during the first LEARNING_MS.

@@ -55,26 +55,29 @@ static void log_backend(const struct hf_config_pool *pool, const struct hf_backe
 		       next->resets_connections ? "; its connections are reset" : "");
 		return;
 	case HF_USABLE_STARTING:
-		hf_notice("backend %s of pool %s is up again, at first with %u of its weight of %u",
-			  name, pool->name, next->weight, next->full_weight);
+		hf_log(old->state == HF_USABLE_DOWN ? HF_LOG_NOTICE : HF_LOG_INFO,
+		       "backend %s of pool %s is up again, at first with %u of its weight of %u",
+		       name, pool->name, next->weight, next->full_weight);
 		return;
 	case HF_USABLE_UP:
-		hf_notice("backend %s of pool %s is up at full weight", name, pool->name);
+		hf_log(old->state == HF_USABLE_DOWN ? HF_LOG_NOTICE : HF_LOG_INFO,
+		       "backend %s of pool %s is up at full weight", name, pool->name);
 		return;
 	case HF_USABLE_PENDING:
-		hf_notice("backend %s of pool %s gets clients when a new check has passed", name,
-			  pool->name);
+		hf_info("backend %s of pool %s gets clients when a new check has passed", name,
+			pool->name);
 		return;
 	case HF_USABLE_REMOVED:
 		return;
 	case HF_USABLE_DRAINED:
 	case HF_USABLE_DISABLED:
-		/* A hold is an operator's drain that has a name. */
-		hf_notice("backend %s of pool %s is %s%s%s, by %s%s%s", name, pool->name,
-			  hf_usable_state_name(next->state),
-			  next->override.hold[0] ? " for hold " : "", next->override.hold,
-			  next->override.author, next->override.reason[0] ? ": " : "",
-			  next->override.reason);
+		/* An override is logged as a change by the node that has set it. */
+		hf_log(next->override.author[0] ? HF_LOG_INFO : HF_LOG_NOTICE,
+		       "backend %s of pool %s is %s%s%s, by %s%s%s", name, pool->name,
+		       hf_usable_state_name(next->state),
+		       next->override.hold[0] ? " for hold " : "", next->override.hold,
+		       next->override.author, next->override.reason[0] ? ": " : "",
+		       next->override.reason);
 		return;
 	}
 }

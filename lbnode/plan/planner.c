@@ -477,13 +477,13 @@ uint64_t hf_planner_generation(const struct hf_planner *planner)
 	return planner->generation;
 }
 
-void hf_planner_log(const struct hf_planner *planner, const char *event)
+void hf_planner_log(const struct hf_planner *planner, enum hf_log_level level, const char *event)
 {
 	const struct hf_config *config = planner->config;
 	uint32_t backends = 0;
 
 	for (uint32_t i = 0; i < config->pool_count; i++)
 		backends += planner->members->pools[i].count;
-	hf_notice("%s: %u services, %u pools, %u backends", event, config->service_count,
-		  config->pool_count, backends);
+	hf_log(level, "%s: %u services, %u pools, %u backends", event, config->service_count,
+	       config->pool_count, backends);
 }

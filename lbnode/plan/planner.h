@@ -12,6 +12,7 @@
 #define HF_LBNODE_PLANNER_H
 
 #include "lbnode/health/core/health.h"
+#include "lib/base/log.h"
 
 struct hf_discovery;
 struct hf_plan;
@@ -81,7 +82,7 @@ const struct hf_discovery *hf_planner_discovery(const struct hf_planner *planner
 
 /* Logs the numbers of services, pools and backends, after the text `event`, which says what has
  * happened to the configuration. */
-void hf_planner_log(const struct hf_planner *planner, const char *event);
+void hf_planner_log(const struct hf_planner *planner, enum hf_log_level level, const char *event);
 
 /* Has the worker, which the caller has reserved, compute the Maglev tables that `config` will
  * probably need. Returns -ENOMEM, or else 0 and calls done() later. Then call

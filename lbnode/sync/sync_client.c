@@ -432,7 +432,7 @@ static void on_syncd_hello(void *context, const Holdfast__NodeHello *hello)
 		hf_client_disconnect(c->client, -EPROTO);
 		return;
 	}
-	hf_notice("connected to syncd: flows are shared with other nodes");
+	hf_info("connected to syncd: flows are shared with other nodes");
 	c->status.connected = true;
 	c->kv_groups_due = UINT64_MAX;
 	c->sharing->can_export = true;

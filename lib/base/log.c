@@ -14,6 +14,7 @@
 #include "lib/base/time.h"
 
 #define HISTORY_LINES 512
+#define LINE_SIZE     1024
 
 static struct {
 	const char *program;
@@ -49,7 +50,7 @@ void hf_log_open(const char *program, enum hf_log_level level)
 	log_config.times = getenv("HF_LOG_TIMES") != NULL;
 }
 
-static void add_to_history(enum hf_log_level level, const char *text)
+static void add_to_history(enum hf_log_level level, bool is_change, const char *text)
 {
 	struct hf_log_line *line;
 
@@ -58,6 +59,7 @@ static void add_to_history(enum hf_log_level level, const char *text)
 	line->number = last;
 	line->at_ms = hf_wall_clock();
 	line->level = level;
+	line->is_change = is_change;
 	snprintf(line->text, sizeof(line->text), "%.*s", HF_LOG_TEXT - 1, text);
 	pthread_mutex_unlock(&lock);
 }
@@ -112,12 +114,29 @@ static const char *time_text(char text[32])
 	return text;
 }
 
-void hf_log(enum hf_log_level level, const char *format, ...)
+static void write_line(enum hf_log_level level, bool is_change, char *line)
 {
 	const char *prefix = level == HF_LOG_ERROR     ? "error: "
 			     : level == HF_LOG_WARNING ? "warning: "
 						       : "";
-	char line[1024], when[32];
+	char when[32];
+
+	/* The line may contain untrusted text, which must not add lines or send control characters
+	 * to a terminal. */
+	hf_text_sanitize(line);
+	if (level < HF_LOG_DEBUG)
+		add_to_history(level, is_change, line);
+	if (level <= HF_LOG_ERROR)
+		snprintf(thread_error, sizeof(thread_error), "%.*s", HF_LOG_TEXT - 1, line);
+	if (log_config.journal)
+		fprintf(stderr, "<%d>%s%s\n", level, prefix, line);
+	else
+		fprintf(stderr, "%s%s: %s%s\n", time_text(when), log_config.program, prefix, line);
+}
+
+void hf_log(enum hf_log_level level, const char *format, ...)
+{
+	char line[LINE_SIZE];
 	va_list arguments;
 
 	if (level > log_config.level)
@@ -125,15 +144,17 @@ void hf_log(enum hf_log_level level, const char *format, ...)
 	va_start(arguments, format);
 	vsnprintf(line, sizeof(line), format, arguments);
 	va_end(arguments);
-	/* The line may contain untrusted text, which must not add lines or send control characters
-	 * to a terminal. */
-	hf_text_sanitize(line);
-	if (level < HF_LOG_DEBUG)
-		add_to_history(level, line);
-	if (level <= HF_LOG_ERROR)
-		snprintf(thread_error, sizeof(thread_error), "%.*s", HF_LOG_TEXT - 1, line);
-	if (log_config.journal)
-		fprintf(stderr, "<%d>%s%s\n", level, prefix, line);
-	else
-		fprintf(stderr, "%s%s: %s%s\n", time_text(when), log_config.program, prefix, line);
+	write_line(level, false, line);
+}
+
+void hf_log_change(enum hf_log_level level, const char *text, const char *author,
+		   const char *reason)
+{
+	char line[LINE_SIZE];
+
+	if (level > log_config.level)
+		return;
+	snprintf(line, sizeof(line), "%s, by %s%s%s", text, author[0] ? author : "an operator",
+		 reason[0] ? ": " : "", reason);
+	write_line(level, true, line);
 }

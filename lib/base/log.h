@@ -10,9 +10,17 @@
 #ifndef HF_LOG_H
 #define HF_LOG_H
 
+#include <stdbool.h>
 #include <stdint.h>
 
-enum hf_log_level { HF_LOG_ERROR = 3, HF_LOG_WARNING = 4, HF_LOG_NOTICE = 5, HF_LOG_DEBUG = 7 };
+enum hf_log_level {
+	HF_LOG_ERROR = 3,
+	HF_LOG_WARNING = 4,
+	HF_LOG_NOTICE = 5,
+	HF_LOG_INFO =
+		6, /* routine: a step of a start or a change, which `lbctl events` leaves out */
+	HF_LOG_DEBUG = 7
+};
 
 /* `program` is printed before every message and must outlive the log. Messages above `level` are
  * dropped. */
@@ -23,7 +31,12 @@ void hf_log(enum hf_log_level level, const char *format, ...) __attribute__((for
 #define hf_error(...)	hf_log(HF_LOG_ERROR, __VA_ARGS__)
 #define hf_warning(...) hf_log(HF_LOG_WARNING, __VA_ARGS__)
 #define hf_notice(...)	hf_log(HF_LOG_NOTICE, __VA_ARGS__)
+#define hf_info(...)	hf_log(HF_LOG_INFO, __VA_ARGS__)
 #define hf_debug(...)	hf_log(HF_LOG_DEBUG, __VA_ARGS__)
+
+/* Logs what an operator has changed, as "TEXT, by AUTHOR: REASON". `reason` may be empty. */
+void hf_log_change(enum hf_log_level level, const char *text, const char *author,
+		   const char *reason);
 
 /* The most recent messages are stored, so that other programs can request them. */
 #define HF_LOG_TEXT 512
@@ -31,6 +44,7 @@ struct hf_log_line {
 	uint64_t number; /* sequence number, from 1 */
 	uint64_t at_ms;	 /* since 1970 */
 	enum hf_log_level level;
+	bool is_change;
 	char text[HF_LOG_TEXT];
 };
 

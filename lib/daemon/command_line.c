@@ -231,7 +231,7 @@ int hf_daemon_main(const struct hf_daemon_program *program, void *settings, int 
 	};
 
 	parse_command_line(&l, argc, argv);
-	hf_log_open(program->name, l.is_debug ? HF_LOG_DEBUG : HF_LOG_NOTICE);
+	hf_log_open(program->name, l.is_debug ? HF_LOG_DEBUG : HF_LOG_INFO);
 	if (sodium_init() < 0) {
 		hf_error("can't initialise libsodium");
 		return EXIT_FAILURE;

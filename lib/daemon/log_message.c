@@ -19,6 +19,7 @@ bool hf_log_send_lines(uint64_t after, struct hf_connection *to)
 		entry->number = after = line->number;
 		entry->at_ms = line->at_ms;
 		entry->level = line->level;
+		entry->is_change = line->is_change;
 		entry->text = (char *)line->text;
 		list[body.n_entries++] = entry;
 	}

@@ -146,7 +146,7 @@ bool hf_own_addresses_set(const struct hf_config *old, const struct hf_config *n
 			hf_error("can't make %s local: %s", hf_prefix_format(prefix, text),
 				 strerror(-had));
 		else if (!had)
-			hf_notice("%s is local", hf_prefix_format(prefix, text));
+			hf_info("%s is local", hf_prefix_format(prefix, text));
 		has_added |= !had;
 	}
 	return has_added;

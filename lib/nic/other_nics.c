@@ -112,7 +112,7 @@ static void ensure_setting(const char *instance, const char *interface, uint32_t
 	else
 		hf_interface_change_forget(instance, name, ifindex);
 	if (write_setting(interface, name, value))
-		hf_notice("net/ipv4/conf/%s/%s is %d (was %d)", interface, name, value, old_value);
+		hf_info("net/ipv4/conf/%s/%s is %d (was %d)", interface, name, value, old_value);
 	else if (!is_ours)
 		hf_warning("can't keep interface %s from answering ARP requests for VIPs: %s; "
 			   "`sysctl -w net/ipv4/conf/%s/%s=%d`",

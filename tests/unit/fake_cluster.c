@@ -20,6 +20,8 @@
 
 struct fake_node fake_nodes[2];
 const char *fake_log_text;
+uint32_t fake_log_level = 4;
+bool fake_log_is_change;
 
 /* How often a node has said how far it is: its counters, and its backends. */
 static int looks[2], backend_looks[2];
@@ -51,7 +53,8 @@ static Holdfast__Log *fill_log(Holdfast__Log *log, uint64_t after, const char *p
 	holdfast__log_entry__init(&entry);
 	entry.number = 1;
 	entry.at_ms = 1795700000000ULL + 1000 * number + strlen(program);
-	entry.level = 4;
+	entry.level = fake_log_level;
+	entry.is_change = fake_log_is_change;
 	entry.text = fake_log_text ? (char *)fake_log_text : text;
 	log->entries = entries;
 	log->n_entries = after ? 0 : 1;
@@ -99,7 +102,7 @@ static Holdfast__Explanation *explain(int number, const Holdfast__ExplainAsk *as
 	static ProtobufCBinaryData may_know;
 
 	holdfast__explanation__init(&e);
-	e.service = "203.0.113.10:80 tcp";
+	e.service = "203.0.113.10 tcp 80";
 	e.pool = "web";
 	e.digest = 0x77;
 	e.slots = 65537;
@@ -200,6 +203,10 @@ static size_t answer_lbnode(int number, const Holdfast__ToNode *m, uint8_t *out)
 	case HOLDFAST__TO_NODE__BODY_OVERRIDES:
 		answer.body_case = HOLDFAST__FROM_NODE__BODY_OVERRIDES;
 		answer.overrides = &n->overrides;
+		break;
+	case HOLDFAST__TO_NODE__BODY_HISTORY:
+		answer.body_case = HOLDFAST__FROM_NODE__BODY_HISTORY;
+		answer.history = &n->history;
 		break;
 	case HOLDFAST__TO_NODE__BODY_WRITTEN:
 		answer.body_case = HOLDFAST__FROM_NODE__BODY_WRITTEN;

@@ -13,6 +13,8 @@
 extern struct fake_node fake_nodes[2];
 /* The message in each daemon's log. NULL: one that names the daemon and its node. */
 extern const char *fake_log_text;
+extern uint32_t fake_log_level;
+extern bool fake_log_is_change;
 
 enum { FAKE_SYNCD = 1, FAKE_LBNODE = 2, FAKE_LBBGP = 4, FAKE_ALL = 7 };
 

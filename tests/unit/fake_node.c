@@ -219,6 +219,7 @@ void fake_node_init(struct fake_node *n, int number)
 	init_service(n);
 	init_backends(n);
 	holdfast__overrides__init(&n->overrides);
+	holdfast__history__init(&n->history);
 }
 
 void fake_node_add_dead(struct fake_node *n)

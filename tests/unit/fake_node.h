@@ -20,6 +20,7 @@ struct fake_node {
 	Holdfast__Services services;
 	Holdfast__Backends backends;
 	Holdfast__Overrides overrides;
+	Holdfast__History history; /* has no entries */
 
 	/* The entries of their lists. */
 	Holdfast__NodeMember member[FAKE_MEMBERS], *members[FAKE_MEMBERS];

@@ -58,6 +58,17 @@ static void it_also_stays_through_a_restart(void **state)
 	assert_true(is_announced_with(5, true));
 }
 
+static void a_later_decision_has_not_the_author_of_the_former(void **state)
+{
+	(void)state;
+	assert_false(is_announced_with(5, true));
+	hf_announcer_find(&announcer, &vip)->origin.set_at = 1;
+	assert_false(is_announced_with(5, true));
+	assert_int_equal(hf_announcer_find(&announcer, &vip)->origin.set_at, 1);
+	assert_false(is_announced_with(7, true));
+	assert_int_equal(hf_announcer_find(&announcer, &vip)->origin.set_at, 0);
+}
+
 #define TEST(name) cmocka_unit_test_setup_teardown(name, begin, end)
 
 int main(void)
@@ -66,6 +77,7 @@ int main(void)
 		TEST(a_node_that_was_away_follows_the_drain_and_its_end),
 		TEST(a_later_command_for_one_node_stays_in_force),
 		TEST(it_also_stays_through_a_restart),
+		TEST(a_later_decision_has_not_the_author_of_the_former),
 	};
 
 	return cmocka_run_group_tests(tests, NULL, NULL);

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lbctl/client/merged_events.h"
+#include "lib/base/log.h"
 #include "tests/unit/fake_cluster.h"
 #include "tests/unit/unit.h"
 
@@ -82,16 +83,39 @@ static void only_a_terminal_shows_them_merged(void **state)
 	const char *text;
 
 	(void)state;
-	fake_node_init(&fake_nodes[0], 0);
-	fake_node_init(&fake_nodes[1], 1);
-	fake_log_text = "the same";
-	assert_int_equal(fake_cluster_open(INSTANCE, FAKE_ALL), 0);
 	text = output_of("NO_COLOR=1 script -qec \"" EVENTS " --count 2\" /dev/null </dev/null");
 	assert_non_null(strstr(text, " a,b lbbgp: the same"));
 	assert_non_null(strstr(text, " a,b lbnode: the same"));
 	assert_null(strstr(text, "syncd"));
 	assert_string_equal(output_of(EVENTS " | grep -c ' [ab] [a-z]*: the same$'"), "6\n");
+}
+
+static void a_change_is_one_line_and_routine_messages_are_none(void **state)
+{
+	(void)state;
+	fake_log_is_change = true;
+	assert_string_equal(output_of(EVENTS " | grep -c lbnode:"), "1\n");
+	assert_string_equal(output_of(EVENTS " --all | grep -c lbnode:"), "2\n");
+	fake_log_is_change = false;
+	fake_log_level = HF_LOG_INFO;
+	assert_string_equal(output_of(EVENTS), "");
+	assert_string_equal(output_of(EVENTS " --all | wc -l"), "6\n");
+}
+
+static int open_cluster(void **state)
+{
+	(void)state;
+	fake_node_init(&fake_nodes[0], 0);
+	fake_node_init(&fake_nodes[1], 1);
+	fake_log_text = "the same";
+	return fake_cluster_open(INSTANCE, FAKE_ALL);
+}
+
+static int close_cluster(void **state)
+{
+	(void)state;
 	fake_cluster_close();
+	return 0;
 }
 
 int main(void)
@@ -101,7 +125,8 @@ int main(void)
 		cmocka_unit_test(a_repeat_on_one_node_is_another_event),
 		cmocka_unit_test(the_same_text_at_another_time_is_another_event),
 		cmocka_unit_test(only_a_terminal_shows_them_merged),
+		cmocka_unit_test(a_change_is_one_line_and_routine_messages_are_none),
 	};
 
-	return cmocka_run_group_tests(tests, NULL, NULL);
+	return cmocka_run_group_tests(tests, open_cluster, close_cluster);
 }
