@@ -13,6 +13,7 @@ add_library(lbctl_client STATIC
     client/slotless_backends.c
     client/logs.c
     client/merged_events.c
+    client/names.c
     client/balance_text.c
     client/override_text.c
     client/rates.c

@@ -148,6 +148,7 @@ hf_test(unit control/service_probe_policy lbnode_control_core)
 hf_test(unit control/top_clients lbnode_control_core)
 hf_test(unit lbctl/client_sums lbctl_client)
 hf_test(unit lbctl/since lbctl_client)
+hf_test(unit lbctl/names lbctl_client)
 hf_test(unit fake_daemon lbctl_client)
 set_tests_properties(unit.fake_daemon PROPERTIES ENVIRONMENT LBCTL=$<TARGET_FILE:lbctl>)
 add_dependencies(fake_daemon_test lbctl)
@@ -628,6 +629,8 @@ if(CMAKE_C_COMPILER_ID MATCHES Clang)
             ${lib}/backend/service_report.c ${lib}/backend/host_fault.c ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(since ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/times.since
             ${PROJECT_SOURCE_DIR}/lbctl/client/since.c)
+    hf_fuzz(names ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/printed.names ${PROJECT_SOURCE_DIR}/lbctl/client/names.c
+            ${lib}/net/address.c ${lib}/net/protocol.c ${lib}/base/text.c)
     hf_fuzz(list ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/one.list ${lib}/backend/connection_list.c ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(roles ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/two.roles ${lib}/backend/service_roles.c ${lib}/net/address.c ${lib}/base/text.c)
     hf_fuzz(drain ${CMAKE_CURRENT_SOURCE_DIR}/fuzz/service.drain,${CMAKE_CURRENT_SOURCE_DIR}/fuzz/serving.drain

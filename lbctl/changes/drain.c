@@ -39,25 +39,6 @@ static bool drain_vip_on_node(const struct hf_context *c, const struct hf_node *
 		      : "not drained any more (lbctl bgp)");
 }
 
-/* Parses "all", "203.0.113.10", "203.0.113.0/28", "203.0.113.10:80" or "[2001:db8::1]:80". Sets
- * *port to the text after the colon, or to NULL. */
-static bool parse_vips(const char *text, struct hf_prefix *vips, const char **port)
-{
-	char copy[HF_ADDRESS_TEXT];
-	const char *colon = strchr(text[0] == '[' ? strchrnul(text, ']') : text, ':');
-
-	*vips = (struct hf_prefix){ .length = 0 };
-	*port = colon && !strchr(colon + 1, ':') ? colon + 1 : NULL;
-	if (strcmp(text, "all") == 0)
-		return true;
-	snprintf(copy, sizeof(copy), "%s", text[0] == '[' ? text + 1 : text);
-	if (text[0] == '[')
-		copy[strcspn(copy, "]")] = '\0';
-	else if (*port)
-		copy[strcspn(copy, ":")] = '\0';
-	return hf_prefix_parse(copy, vips) == 0;
-}
-
 /* Returns a VIP that clients would lose by this drain, or NULL. `vip` is NULL for all VIPs. */
 static const Holdfast__VipState *find_lost_vip(const struct hf_context *c,
 					       const struct hf_cluster *all, const char *vip)
@@ -77,15 +58,17 @@ static const Holdfast__VipState *find_lost_vip(const struct hf_context *c,
 
 /* Routes are for addresses, so the drain of one port withdraws all services of its VIP. Returns
  * false, and prints an error, if clients would lose one that the command does not name. */
-static bool may_withdraw(const struct hf_context *c, const struct hf_prefix *vips, const char *port)
+static bool may_withdraw(const struct hf_context *c, const struct hf_service_name *name)
 {
+	const struct hf_prefix *vips = &name->vips;
 	HF_SCOPED_CLUSTER *all = hf_gather(c->instance, HF_PART_BGP | HF_PART_SERVICES, NULL);
 	char text[HF_ADDRESS_TEXT];
 	const Holdfast__VipState *lost =
 		find_lost_vip(c, all, vips->address.family ? hf_vips_format(vips, text) : NULL);
-	HF_SCOPED char *others = lost && port && !c->allows_outage
-					 ? hf_name_other_services(all, lost->address, port)
-					 : NULL;
+	HF_SCOPED char *others =
+		lost && (name->has_ports || name->has_protocol) && !c->allows_outage
+			? hf_name_other_services(all, lost->address, name)
+			: NULL;
 
 	if (others)
 		hf_change_report(
@@ -148,33 +131,33 @@ static uint64_t record_cluster_decision(const struct hf_context *c,
 	return version;
 }
 
-static int drain_vip(const struct hf_context *c, const char *name, bool drain)
+static int drain_vip(const struct hf_context *c, const char *text, bool drain)
 {
 	HF_SCOPED_CLUSTER *cluster = NULL;
 	int status = HF_EXIT_OK;
 	uint64_t decision = 0;
-	struct hf_prefix vips;
-	const char *port;
+	struct hf_service_name name = { .has_ports = false };
+	const struct hf_prefix *vips = &name.vips;
 
-	if (!parse_vips(name, &vips, &port)) {
+	if (strcmp(text, "all") != 0 && !hf_service_name_parse(text, &name)) {
 		hf_error("\"%s\" is not the address of a service; `lbctl services` lists them",
-			 name);
+			 text);
 		return HF_EXIT_USAGE;
 	}
-	if (drain && !vips.address.family && !c->node) {
+	if (drain && !vips->address.family && !c->node) {
 		hf_error("refused to drain all services on all nodes, because clients could not "
 			 "reach them; add --node or --here");
 		return HF_EXIT_USAGE;
 	}
 	cluster = hf_gather(c->instance, HF_PART_FACTS | HF_PART_BGP, c->node);
-	if (!hf_change_require_members(c, cluster) || (drain && !may_withdraw(c, &vips, port)))
+	if (!hf_change_require_members(c, cluster) || (drain && !may_withdraw(c, &name)))
 		return HF_EXIT_FAILED;
-	if (!c->node && vips.address.family)
-		decision = record_cluster_decision(c, cluster, &vips, drain);
+	if (!c->node && vips->address.family)
+		decision = record_cluster_decision(c, cluster, vips, drain);
 	/* Absent nodes follow a recorded decision when they return. */
 	HF_EACH_NODE (n, cluster)
 		if (!(decision && !n->lbbgp && hf_change_skip_absent(c, cluster, n)) &&
-		    !drain_vip_on_node(c, n, &vips, drain, decision))
+		    !drain_vip_on_node(c, n, vips, drain, decision))
 			status = HF_EXIT_FAILED;
 	if (!cluster->count) {
 		hf_change_report(c, false, c->node, HF_NO_SUCH_NODE);

@@ -5,7 +5,6 @@
 #include <sys/param.h>
 
 #include "lbctl/memory.h"
-#include "lib/base/format.h"
 #include "lib/net/protocol.h"
 
 static uint32_t last_port_of(const Holdfast__ServiceState *s)
@@ -13,19 +12,14 @@ static uint32_t last_port_of(const Holdfast__ServiceState *s)
 	return s->last_port ?: s->port ?: UINT16_MAX;
 }
 
-/* Returns the number of the service's ports if `port` is among them, or else UINT32_MAX. */
-static uint32_t measure_match(const Holdfast__ServiceState *s, const char *port)
+/* Returns the number of the service's ports if it matches the name, or else UINT32_MAX. */
+static uint32_t measure_match(const Holdfast__ServiceState *s, const struct hf_service_name *name)
 {
-	const int length = (int)strcspn(port, "/ ");
-	uint16_t first, last;
-
-	if (hf_ports_parse(HF_FORMAT("%.*s", length, port), &first, &last) < 0 || first < s->port ||
-	    last > last_port_of(s) || (port[length] && strcmp(port + length + 1, s->protocol) != 0))
-		return UINT32_MAX;
-	return last_port_of(s) - s->port + 1;
+	return hf_service_name_matches(name, s) ? last_port_of(s) - s->port + 1 : UINT32_MAX;
 }
 
-char *hf_name_other_services(const struct hf_cluster *cluster, const char *vip, const char *port)
+char *hf_name_other_services(const struct hf_cluster *cluster, const char *vip,
+			     const struct hf_service_name *name)
 {
 	const struct hf_node *n = hf_cluster_first_with(cluster, HF_PART_SERVICES);
 	const Holdfast__Services *list = n ? n->services : NULL;
@@ -34,9 +28,9 @@ char *hf_name_other_services(const struct hf_cluster *cluster, const char *vip, 
 
 	HF_EACH (s, list, services)
 		if (strcmp(s->address, vip) == 0)
-			narrowest = MIN(narrowest, measure_match(s, port));
+			narrowest = MIN(narrowest, measure_match(s, name));
 	HF_EACH (s, list, services)
-		if (strcmp(s->address, vip) == 0 && measure_match(s, port) != narrowest)
+		if (strcmp(s->address, vip) == 0 && measure_match(s, name) != narrowest)
 			hf_append_text(&names, "%sport %s %s", names ? ", " : "",
 				       hf_ports_format(s->port, last_port_of(s), ports),
 				       s->protocol);

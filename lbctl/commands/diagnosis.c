@@ -48,7 +48,7 @@ const struct hf_command hf_diagnosis_commands[] = {
 	},
 	{
 		.name = "clients",
-		.synopsis = "[backend|service NAME]",
+		.synopsis = "[[backend|service] NAME]",
 		.max_args = 2,
 		.synonyms = "talkers sources",
 		.run = hf_command_clients,
@@ -72,11 +72,11 @@ const struct hf_command hf_diagnosis_commands[] = {
 			   "The exit status is 1 if a node has not counted, and 3 if none has.",
 		.examples = "lbctl clients backend web/web1\n"
 			    "lbctl clients service 203.0.113.10:443 --sort connections",
-		.api_parameters = "",
+		.api_parameters = "name",
 	},
 	{
 		.name = "explain",
-		.synopsis = "CLIENT:PORT VIP:PORT [PROTOCOL]",
+		.synopsis = "CLIENT[:PORT] VIP[:PORT] [PROTOCOL]",
 		.min_args = 2,
 		.max_args = 3,
 		.run = hf_command_explain,
@@ -90,7 +90,8 @@ const struct hf_command hf_diagnosis_commands[] = {
 			HF_VIEW_OPTIONS),
 		.summary = "Show what each node would do with a packet, and why",
 		.details = "Nothing is sent, counted or stored. By default, the packet is part of "
-			   "an open TCP connection.",
+			   "an open TCP connection, from port 49152. A VIP without a port stands "
+			   "for its first service.",
 		.examples = "lbctl explain 198.51.100.7:4242 203.0.113.10:80 --syn",
 		.is_rare = true,
 		.api_parameters = "client vip protocol",

@@ -38,15 +38,17 @@ static bool parse_args(struct hf_context *c)
 		c->arg_count == 2 ? hf_subject_kind_parse(c->args[0]) : HF_SUBJECT_KINDS;
 	const char **name = kind == HF_SUBJECT_SERVICE ? &c->service : &c->backend;
 
-	if (c->arg_count && kind != HF_SUBJECT_SERVICE && kind != HF_SUBJECT_BACKEND) {
-		hf_error("usage: lbctl clients [backend|service NAME]; see `lbctl clients --help`");
+	if (c->arg_count == 2 && kind != HF_SUBJECT_SERVICE && kind != HF_SUBJECT_BACKEND) {
+		hf_error("usage: lbctl clients [[backend|service] NAME]; see `lbctl clients "
+			 "--help`");
 		return false;
 	}
-	if (c->backends.count > 1 || (c->arg_count && *name)) {
+	if (c->backends.count > 1 || (c->arg_count == 2 && *name) ||
+	    (c->arg_count == 1 && (c->service || c->backend))) {
 		hf_error("clients takes one backend and one service; see `lbctl clients --help`");
 		return false;
 	}
-	if (c->arg_count)
+	if (c->arg_count == 2)
 		*name = c->args[1];
 	return true;
 }
@@ -204,6 +206,8 @@ static int run_measurement(struct measurement *s)
  * --backend. */
 static unsigned int parts_for_names(const struct hf_context *c)
 {
+	if (c->arg_count == 1)
+		return HF_PART_SERVICES | HF_PART_BACKENDS;
 	return (c->pool || c->service ? HF_PART_SERVICES : 0) |
 	       (c->pool || c->backend ? HF_PART_BACKENDS : 0);
 }
@@ -214,11 +218,31 @@ static bool can_query(const struct hf_context *c, const struct hf_cluster *clust
 	if (c->node && !cluster->count)
 		hf_error("there is no node %s; `lbctl nodes` lists them", c->node);
 	else if (((c->pool || c->service) && !hf_subjects_known_by(cluster, HF_SUBJECT_SERVICE)) ||
-		 (c->backend && !hf_subjects_known_by(cluster, HF_SUBJECT_BACKEND)))
+		 ((c->backend || c->arg_count == 1) &&
+		  !hf_subjects_known_by(cluster, HF_SUBJECT_BACKEND)))
 		hf_error("no lbnode has answered; `lbctl status` says why");
 	else
 		return true;
 	return false;
+}
+
+/* Treats a lone argument like --service if it names a service, or else like --backend. Returns
+ * false, and logs an error, if it names neither. */
+static bool resolve_name(struct hf_context *c, const struct hf_cluster *cluster)
+{
+	uint32_t services, backends;
+
+	free(hf_subjects_find(cluster, HF_SUBJECT_SERVICE, c->args[0], &services));
+	free(hf_subjects_find(cluster, HF_SUBJECT_BACKEND, c->args[0], &backends));
+	if (services)
+		c->service = c->args[0];
+	else if (backends)
+		c->backend = c->args[0];
+	else
+		hf_error("there is no service, pool or backend %.80s; `lbctl services` and `lbctl "
+			 "backends` list them",
+			 c->args[0]);
+	return services || backends;
 }
 
 int hf_command_clients(const struct hf_context *context)
@@ -234,6 +258,8 @@ int hf_command_clients(const struct hf_context *context)
 	s.result.cluster = cluster = hf_gather(c.instance, parts_for_names(&c), c.node);
 	if (!can_query(&c, cluster))
 		return HF_EXIT_UNKNOWN;
+	if (c.arg_count == 1 && !resolve_name(&c, cluster))
+		return HF_EXIT_USAGE;
 	status = hf_clients_scope_resolve(&scope, &c, cluster);
 	if (status == HF_EXIT_OK)
 		status = run_measurement(&s);

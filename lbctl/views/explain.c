@@ -8,15 +8,20 @@
 #include <string.h>
 
 #include "lbctl/client/gather.h"
+#include "lbctl/client/names.h"
 #include "lbctl/memory.h"
 #include "lbctl/message.h"
 #include "lbctl/views/view.h"
+#include "lib/base/format.h"
 #include "lib/base/log.h"
 #include "lib/net/protocol.h"
 #include "lib/packet/quic_lb.h"
 
 /* long, because a node loads a copy of its XDP program to run the packet through. */
 #define TIMEOUT_MS 18000
+/* For names without a port. */
+#define DEFAULT_CLIENT_PORT 49152
+#define DEFAULT_VIP_PORT    443
 
 struct packet {
 	struct hf_address source, destination;
@@ -57,28 +62,74 @@ static bool parse_echo(const char *text, struct packet *p)
 	return false;
 }
 
+static bool parse_ends(const struct hf_context *c, struct hf_service_name *client,
+		       struct hf_service_name *vip)
+{
+	if (!hf_service_name_parse(c->args[0], client))
+		hf_error("\"%.60s\" is not a client: write ADDRESS, ADDRESS:PORT, or "
+			 "[ADDRESS]:PORT for IPv6",
+			 c->args[0]);
+	else if (!hf_service_name_parse(c->args[1], vip))
+		hf_error("\"%.60s\" is not a VIP: write " HF_SERVICE_NAME_FORMS, c->args[1]);
+	else if (client->vips.address.family != vip->vips.address.family)
+		hf_error("the client has an IPv%d address, but the VIP an IPv%d address",
+			 client->vips.address.family, vip->vips.address.family);
+	else
+		return true;
+	return false;
+}
+
+static bool parse_protocol(const char *text, struct hf_service_name *vip)
+{
+	uint8_t protocol;
+
+	if (hf_protocol_parse(text, &protocol) < 0 || protocol == HF_PROTOCOL_ALL) {
+		hf_error("unknown protocol \"%s\"; use a name such as tcp, or a number", text);
+		return false;
+	}
+	if (vip->has_protocol && vip->protocol != protocol && vip->protocol != HF_PROTOCOL_ALL) {
+		hf_error("the VIP names another protocol than %s; leave one of them out", text);
+		return false;
+	}
+	vip->has_protocol = true;
+	vip->protocol = protocol;
+	return true;
+}
+
+/* Takes the port and the protocol from the first service that matches the name, if there is one. */
+static void complete_name(const struct hf_context *context, struct hf_service_name *vip)
+{
+	HF_SCOPED_CLUSTER *c = hf_gather(context->instance, HF_PART_SERVICES, NULL);
+	const struct hf_node *first = hf_cluster_first_with(c, HF_PART_SERVICES);
+
+	HF_EACH (s, first ? first->services : NULL, services) {
+		if (!hf_service_name_matches(vip, s))
+			continue;
+		vip->first_port = (uint16_t)s->port;
+		vip->has_protocol = hf_protocol_parse(s->protocol, &vip->protocol) == 0;
+		return;
+	}
+}
+
 static bool parse_packet(const struct hf_context *c, struct packet *p)
 {
-	const char *protocol = c->arg_count > 2 ? c->args[2] : "tcp";
-	bool has_ports;
+	struct hf_service_name client, vip;
 
-	*p = (struct packet){ .syn = c->syn };
-	if (hf_protocol_parse(protocol, &p->protocol) < 0 || p->protocol == HF_PROTOCOL_ALL) {
-		hf_error("unknown protocol \"%s\"; use a name such as tcp, or a number", protocol);
+	if (!parse_ends(c, &client, &vip) ||
+	    (c->arg_count > 2 && !parse_protocol(c->args[2], &vip)))
 		return false;
-	}
-	has_ports = p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP;
-	if (hf_endpoint_parse(c->args[0], &p->source, &p->source_port) < 0 ||
-	    hf_endpoint_parse(c->args[1], &p->destination, &p->destination_port) < 0 ||
-	    !p->source_port == has_ports || !p->destination_port == has_ports) {
-		hf_error(
-			has_ports
-				? "write client and VIP as ADDRESS:PORT, or [ADDRESS]:PORT for IPv6"
-				: "this protocol has no ports: write client and VIP as addresses");
-		return false;
-	}
-	if (p->source.family != p->destination.family) {
-		hf_error("client and VIP must both be IPv4, or both IPv6");
+	if (!vip.has_ports)
+		complete_name(c, &vip);
+	*p = (struct packet){ .source = client.vips.address,
+			      .destination = vip.vips.address,
+			      .syn = c->syn };
+	p->protocol =
+		vip.has_protocol && vip.protocol != HF_PROTOCOL_ALL ? vip.protocol : IPPROTO_TCP;
+	if (p->protocol == IPPROTO_TCP || p->protocol == IPPROTO_UDP) {
+		p->source_port = client.first_port ?: DEFAULT_CLIENT_PORT;
+		p->destination_port = vip.first_port ?: DEFAULT_VIP_PORT;
+	} else if (client.first_port || vip.first_port) {
+		hf_error("this protocol has no ports: write client and VIP as addresses");
 		return false;
 	}
 	return (!c->id || parse_connection_id(c->id, p)) && (!c->echo || parse_echo(c->echo, p));
@@ -203,10 +254,35 @@ static int exit_status_of(const struct hf_packet_paths *paths)
 									: HF_EXIT_OK;
 }
 
+static void show_answer(const struct hf_context *context, const struct packet *p,
+			const struct hf_packet_paths *paths)
+{
+	const char *source = p->source_port ? HF_ENDPOINT_STR(&p->source, p->source_port)
+					    : HF_ADDRESS_STR(&p->source);
+	const char *destination = p->destination_port
+					  ? HF_ENDPOINT_STR(&p->destination, p->destination_port)
+					  : HF_ADDRESS_STR(&p->destination);
+	char protocol[HF_PROTOCOL_TEXT];
+
+	if (context->json) {
+		hf_print_json(context, json_pack("{s:s, s:s, s:s, s:b, s:o}", "source", source,
+						 "destination", destination, "protocol",
+						 hf_protocol_format(p->protocol, protocol), "syn",
+						 p->syn, "ways", hf_json_of_packet_paths(paths)));
+		return;
+	}
+	printf("%s -> %s, %s\n\n", source, destination,
+	       p->id_length		    ? "a packet of an open QUIC connection"
+	       : p->protocol == IPPROTO_UDP ? "a datagram"
+	       : p->protocol != IPPROTO_TCP ? "a packet"
+	       : p->syn			    ? "a SYN"
+					    : "a packet of an open TCP connection");
+	hf_packet_paths_show(paths);
+}
+
 int hf_command_explain(const struct hf_context *context)
 {
 	HF_SCOPED_CLUSTER *c = NULL;
-	char protocol[HF_PROTOCOL_TEXT];
 	struct hf_packet_paths paths;
 	struct packet p;
 	int status;
@@ -220,21 +296,7 @@ int hf_command_explain(const struct hf_context *context)
 	if (context->node && !paths.count)
 		hf_error("node %s is unknown or can't be asked", context->node);
 	status = exit_status_of(&paths);
-	if (context->json) {
-		hf_print_json(context,
-			      json_pack("{s:s, s:s, s:s, s:b, s:o}", "source", context->args[0],
-					"destination", context->args[1], "protocol",
-					hf_protocol_format(p.protocol, protocol), "syn", p.syn,
-					"ways", hf_json_of_packet_paths(&paths)));
-	} else {
-		printf("%s -> %s, %s\n\n", context->args[0], context->args[1],
-		       p.id_length		   ? "a packet of an open QUIC connection"
-		       : p.protocol == IPPROTO_UDP ? "a datagram"
-		       : p.protocol != IPPROTO_TCP ? "a packet"
-		       : p.syn			   ? "a SYN"
-						   : "a packet of an open TCP connection");
-		hf_packet_paths_show(&paths);
-	}
+	show_answer(context, &p, &paths);
 	free_paths(&paths);
 	return status;
 }

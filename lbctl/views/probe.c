@@ -9,6 +9,7 @@
 #include <unistd.h>
 
 #include "lbctl/client/gather.h"
+#include "lbctl/client/names.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lib/base/format.h"
@@ -139,30 +140,16 @@ static void probe_service(struct probe_run *r, json_t *report)
 	while (r->request.from);
 }
 
-/* Returns the port on which to probe the service, or 0 if the service does not match the operator's
- * VIP and port. `port` is 0 if the operator gave none. */
-static uint32_t choose_port(const Holdfast__ServiceState *s, const struct hf_address *vip,
-			    uint16_t port)
-{
-	struct hf_prefix vips;
-
-	if (hf_prefix_parse(s->address, &vips) < 0 || !hf_prefix_contains(&vips, vip))
-		return 0;
-	if (!port)
-		return s->port ? s->port : DEFAULT_PORT;
-	return !s->port || port == s->port || (port > s->port && port <= s->last_port) ? port : 0;
-}
-
-/* Adds an empty report for each TCP or UDP service that matches the VIP and port, unless there is
+/* Adds an empty report for each TCP or UDP service that matches the name, unless there is
  * already one for that port and protocol. */
 static void add_reports(json_t *reports, const Holdfast__Services *all,
-			const struct hf_address *vip, uint16_t port)
+			const struct hf_service_name *name)
 {
 	HF_EACH (s, all, services) {
 		const char *protocol = strcmp(s->protocol, "all") == 0 ? "tcp" : s->protocol;
-		const uint32_t chosen = choose_port(s, vip, port);
-		bool is_new =
-			chosen && (strcmp(protocol, "tcp") == 0 || strcmp(protocol, "udp") == 0);
+		const uint32_t chosen = name->first_port ?: s->port ?: DEFAULT_PORT;
+		bool is_new = hf_service_name_matches(name, s) &&
+			      (strcmp(protocol, "tcp") == 0 || strcmp(protocol, "udp") == 0);
 		json_t *report;
 		size_t k;
 
@@ -170,8 +157,9 @@ static void add_reports(json_t *reports, const Holdfast__Services *all,
 			is_new &= hf_probe_json_int(report, "port") != (int)chosen ||
 				  strcmp(hf_json_text(report, "protocol"), protocol) != 0;
 		if (is_new)
-			HF_JSON_APPEND(reports, "{s:s, s:s, s:i}", "address", HF_ADDRESS_STR(vip),
-				       "protocol", protocol, "port", (int)chosen);
+			HF_JSON_APPEND(reports, "{s:s, s:s, s:i}", "address",
+				       HF_ADDRESS_STR(&name->vips.address), "protocol", protocol,
+				       "port", (int)chosen);
 	}
 }
 
@@ -232,18 +220,17 @@ int hf_command_probe(const struct hf_context *context)
 	struct probe_run run = { .context = context, .request = HOLDFAST__PROBE_ASK__INIT };
 	HF_SCOPED_CLUSTER *c = NULL;
 	json_auto_t *reports = NULL;
-	uint16_t port;
+	struct hf_service_name name;
 
-	if (hf_endpoint_parse(context->args[0], &run.vip, &port) < 0) {
-		hf_error("\"%.60s\" is not a VIP: write ADDRESS, ADDRESS:PORT, or [ADDRESS]:PORT "
-			 "for IPv6",
-			 context->args[0]);
+	if (!hf_service_name_parse(context->args[0], &name)) {
+		hf_error("\"%.60s\" is not a VIP: write " HF_SERVICE_NAME_FORMS, context->args[0]);
 		return HF_EXIT_USAGE;
 	}
+	run.vip = name.vips.address;
 	run.cluster = c = hf_gather(context->instance, HF_PART_SERVICES, NULL);
 	reports = json_array();
 	HF_EACH_NODE (n, c)
-		add_reports(reports, n->services, &run.vip, port);
+		add_reports(reports, n->services, &name);
 	if (json_array_size(reports))
 		return probe_services(&run, reports);
 	if (!hf_cluster_first_with(c, HF_PART_SERVICES)) {

@@ -6,6 +6,7 @@
 #include <string.h>
 
 #include "lbctl/client/exported_vips.h"
+#include "lbctl/client/names.h"
 #include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
@@ -26,45 +27,12 @@ enum hf_subject_kind hf_subject_kind_parse(const char *text)
 	return kind;
 }
 
-static bool matches_backend(const char *name, const Holdfast__BackendState *b)
-{
-	const size_t length = strlen(b->pool);
-	struct hf_address wanted, own;
-
-	if (strncmp(name, b->pool, length) == 0 && name[length] == '/')
-		name += length + 1;
-	return strcmp(name, b->name) == 0 ||
-	       (hf_address_parse(name, &wanted) == 0 && hf_address_parse(b->address, &own) == 0 &&
-		hf_address_equal(&wanted, &own));
-}
-
 const char *hf_subject_name_service(const Holdfast__ServiceState *s,
 				    char name[HF_SUBJECT_NAME_SIZE])
 {
 	snprintf(name, HF_SUBJECT_NAME_SIZE, strchr(s->address, ':') ? "[%s]:%s/%s" : "%s:%s/%s",
 		 s->address, HF_PORTS(s), s->protocol);
 	return name;
-}
-
-static bool matches_service(const char *name, const Holdfast__ServiceState *s)
-{
-	const char *slash = strrchr(name, '/');
-	char text[HF_SUBJECT_NAME_SIZE];
-	struct hf_address address;
-	struct hf_prefix vips;
-	uint16_t port = 0;
-
-	if (!strcmp(name, s->pool) || !strcmp(name, s->address) ||
-	    !strcmp(name, hf_subject_name_service(s, text)))
-		return true;
-	if (slash && strcasecmp(slash + 1, s->protocol) != 0)
-		return false;
-	snprintf(text, sizeof(text), "%.*s", (int)(slash ? slash - name : HF_SUBJECT_NAME_SIZE - 1),
-		 name);
-	if (hf_address_parse(text, &address) < 0 && hf_endpoint_parse(text, &address, &port) < 0)
-		return false;
-	return hf_prefix_parse(s->address, &vips) == 0 && hf_prefix_contains(&vips, &address) &&
-	       (!port || !s->port || port == s->port || (port > s->port && port <= s->last_port));
 }
 
 static void add_subject(struct hf_subject **list, uint32_t *count, const struct hf_subject *subject)
@@ -80,14 +48,15 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *c, enum hf_s
 	return hf_cluster_first_with(c, parts[kind]);
 }
 
-static void add_backend(struct hf_subject **list, uint32_t *count, const char *name,
-			const Holdfast__BackendState *b, bool is_removed)
+static void add_backend(struct hf_subject **list, uint32_t *count,
+			const struct hf_backend_name *name, const Holdfast__BackendState *b,
+			bool is_removed)
 {
 	struct hf_subject s = { .kind = HF_SUBJECT_BACKEND,
 				.backend = b,
 				.is_removed = is_removed };
 
-	if (!matches_backend(name, b))
+	if (!hf_backend_name_matches(name, b))
 		return;
 	snprintf(s.name, sizeof(s.name), "%s/%s", b->pool, b->name);
 	add_subject(list, count, &s);
@@ -95,17 +64,35 @@ static void add_backend(struct hf_subject **list, uint32_t *count, const char *n
 
 /* Returns the matches of the first node that has any. Removed backends count only if no node lists
  * a match. */
-static struct hf_subject *find_backends(const struct hf_cluster *c, const char *name,
+static struct hf_subject *find_backends(const struct hf_cluster *c, const char *text,
 					uint32_t *count)
 {
+	const struct hf_backend_name name = hf_backend_name_parse(text);
 	struct hf_subject *list = NULL;
 
 	for (uint32_t i = 0; i < c->count && !*count; i++)
 		HF_EACH (b, c->nodes[i].backends, backends)
-			add_backend(&list, count, name, b, false);
+			add_backend(&list, count, &name, b, false);
 	for (uint32_t i = 0; i < c->count && !*count; i++)
 		HF_EACH (b, c->nodes[i].backends, removed)
-			add_backend(&list, count, name, b, true);
+			add_backend(&list, count, &name, b, true);
+	return list;
+}
+
+static struct hf_subject *find_services(const struct hf_node *n, const char *text, uint32_t *count)
+{
+	struct hf_subject *list = NULL, s = { .kind = HF_SUBJECT_SERVICE };
+	struct hf_service_name name;
+	const bool is_address = hf_service_name_parse(text, &name);
+
+	HF_EACH (service, n->services, services) {
+		if (strcmp(text, service->pool) != 0 &&
+		    !(is_address && hf_service_name_matches(&name, service)))
+			continue;
+		s.service = service;
+		hf_subject_name_service(service, s.name);
+		add_subject(&list, count, &s);
+	}
 	return list;
 }
 
@@ -121,17 +108,11 @@ struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_subject_
 		return NULL;
 	if (kind == HF_SUBJECT_BACKEND)
 		return find_backends(c, name, count);
-	for (size_t i = 0; kind == HF_SUBJECT_SERVICE && i < n->services->n_services; i++) {
-		s.service = n->services->services[i];
-		hf_subject_name_service(s.service, s.name);
-		if (matches_service(name, s.service))
-			add_subject(&list, count, &s);
-	}
-	if (kind == HF_SUBJECT_NODE) {
-		s.node = n;
-		snprintf(s.name, sizeof(s.name), "%s", n->name);
-		add_subject(&list, count, &s);
-	}
+	if (kind == HF_SUBJECT_SERVICE)
+		return find_services(n, name, count);
+	s.node = n;
+	snprintf(s.name, sizeof(s.name), "%s", n->name);
+	add_subject(&list, count, &s);
 	return list;
 }
 
@@ -171,22 +152,23 @@ static bool mentions_pool(const char *text, const char *pool)
 	return mentions(text, HF_FORMAT("pool %s", pool));
 }
 
-static bool is_in_pool(const struct hf_problem *p, const char *pool)
+bool hf_problem_is_in_pool(const struct hf_problem *p, const char *pool)
 {
 	return p->pool && mentions(p->pools ? p->pools : p->pool, pool);
 }
 
 static bool is_of_service(const struct hf_problem *p, const Holdfast__ServiceState *s)
 {
-	char own[HF_SUBJECT_NAME_SIZE], other[HF_SUBJECT_NAME_SIZE];
-
 	for (uint32_t i = 0; i < p->service_count; i++)
-		if (strcmp(hf_subject_name_service(p->services[i], other),
-			   hf_subject_name_service(s, own)) == 0)
+		if (p->services[i]->port == s->port &&
+		    strcmp(p->services[i]->address, s->address) == 0 &&
+		    strcmp(p->services[i]->protocol, s->protocol) == 0)
 			return true;
+	if (p->vip)
+		return strcmp(p->vip, s->address) == 0;
 	if (p->service_count)
 		return false;
-	return p->pool ? is_in_pool(p, s->pool) : mentions(p->text, s->address);
+	return p->pool ? hf_problem_is_in_pool(p, s->pool) : mentions(p->text, s->address);
 }
 
 bool hf_subject_has_problem(const struct hf_subject *s, const struct hf_problem *p)
@@ -194,21 +176,29 @@ bool hf_subject_has_problem(const struct hf_subject *s, const struct hf_problem 
 	if (s->kind == HF_SUBJECT_SERVICE)
 		return is_of_service(p, s->service);
 	if (s->kind == HF_SUBJECT_BACKEND)
-		return is_in_pool(p, s->backend->pool) &&
-		       (!p->backend || strcmp(p->backend, s->backend->name) == 0);
+		return (!p->backend || strcmp(p->backend, s->backend->name) == 0) &&
+		       hf_problem_is_in_pool(p, s->backend->pool);
 	for (uint32_t i = 0; i < p->node_count; i++)
 		if (p->nodes[i] == s->node)
 			return true;
 	return s->node->local && p->code == HOLDFAST__PROBLEM__CLUSTER_UNKNOWN;
 }
 
-const struct hf_problem *hf_subject_worst_problem(const struct hf_subject *s,
+const struct hf_problem *hf_subject_first_problem(const struct hf_subject *s,
 						  const struct hf_problems *problems)
 {
 	HF_EACH_IN (p, problems->list, problems->count)
-		if (p->severity != HF_DOUBT && hf_subject_has_problem(s, p))
+		if (hf_subject_has_problem(s, p))
 			return p;
 	return NULL;
+}
+
+const struct hf_problem *hf_subject_worst_problem(const struct hf_subject *s,
+						  const struct hf_problems *problems)
+{
+	const struct hf_problem *p = hf_subject_first_problem(s, problems);
+
+	return p && p->severity != HF_DOUBT ? p : NULL;
 }
 
 /* Texts name a backend as "NAME of pool POOL", "POOL/NAME", or in all pools as "NAME" or "+/NAME".

@@ -26,8 +26,7 @@ enum hf_subject_kind hf_subject_kind_parse(const char *text);
 
 /*
  * Returns all subjects that match the name; the caller frees the list, which points into the
- * cluster. A backend is [POOL/]NAME or an address. A service is VIP[:PORT][/PROTOCOL], or the name
- * of its pool.
+ * cluster. client/names.h has the forms of names. A pool's name stands for its services.
  */
 struct hf_subject *hf_subjects_find(const struct hf_cluster *cluster, enum hf_subject_kind kind,
 				    const char *name, uint32_t *count);
@@ -40,7 +39,10 @@ const struct hf_node *hf_subjects_known_by(const struct hf_cluster *cluster,
 bool hf_service_is_announced_by(const struct hf_node *node, const Holdfast__ServiceState *service);
 
 bool hf_subject_has_problem(const struct hf_subject *subject, const struct hf_problem *problem);
-/* Returns the subject's worst problem, or NULL. Ignores problems of severity HF_DOUBT. */
+bool hf_problem_is_in_pool(const struct hf_problem *problem, const char *pool);
+/* Both return the subject's worst problem, or NULL. The second one ignores doubts. */
+const struct hf_problem *hf_subject_first_problem(const struct hf_subject *subject,
+						  const struct hf_problems *problems);
 const struct hf_problem *hf_subject_worst_problem(const struct hf_subject *subject,
 						  const struct hf_problems *problems);
 /* Whether a log line, from the node called `node`, is about the subject. */

@@ -5,7 +5,9 @@
 #include <string.h>
 
 #include "lbctl/client/gather.h"
+#include "lbctl/client/names.h"
 #include "lbctl/memory.h"
+#include "lib/base/format.h"
 
 #define POOL_PARTS (HF_PART_SERVICES | HF_PART_BACKENDS)
 
@@ -50,8 +52,10 @@ struct hf_cluster *hf_subjects_gather(const struct hf_context *context, unsigned
 				      enum hf_subject_kind kind, const char *name,
 				      bool needs_whole_pools)
 {
-	const char *slash = strchr(name, '/');
-	const struct hf_selection by_name = { .backend = slash ? slash + 1 : name };
+	const struct hf_backend_name parsed = hf_backend_name_parse(name);
+	const struct hf_selection by_name = { .backend = parsed.address.family
+								 ? HF_ADDRESS_STR(&parsed.address)
+								 : parsed.backend };
 	const bool is_backend = kind == HF_SUBJECT_BACKEND;
 	struct pool_selection pools = { .selection.pool_count = 0 };
 	struct hf_cluster *c;
@@ -60,7 +64,7 @@ struct hf_cluster *hf_subjects_gather(const struct hf_context *context, unsigned
 		return hf_gather(context->instance, parts, context->node);
 	c = hf_gather(context->instance, parts & ~POOL_PARTS, context->node);
 	hf_gather_more(context->instance, c, is_backend ? HF_PART_BACKENDS : HF_PART_SERVICES,
-		       strlen(name) < HF_SUBJECT_NAME_SIZE ? &by_name : NULL);
+		       &by_name);
 	if (!select_pools(&pools, c, kind, name))
 		return c;
 	HF_EACH_NODE (n, c)

@@ -10,6 +10,7 @@
 #include <unistd.h>
 
 #include "lbctl/client/gather.h"
+#include "lbctl/client/names.h"
 #include "lbctl/memory.h"
 #include "lbctl/views/view.h"
 #include "lbctl/message.h"
@@ -56,8 +57,14 @@ static void on_interrupt(int signal)
 
 static bool parse_endpoint_filter(const char *text, struct endpoint_filter *end)
 {
+	struct hf_service_name name;
+
 	*end = (struct endpoint_filter){ .port = 0 };
-	return strcmp(text, "any") == 0 || hf_endpoint_parse(text, &end->address, &end->port) == 0;
+	if (!hf_service_name_parse(text, &name) || !hf_prefix_is_host(&name.vips))
+		return strcmp(text, "any") == 0;
+	end->address = name.vips.address;
+	end->port = name.first_port == name.last_port ? name.first_port : 0;
+	return true;
 }
 
 static bool parse_filters(struct trace_session *w)

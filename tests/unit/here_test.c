@@ -116,6 +116,22 @@ static void the_drain_of_one_port_takes_out_no_other(void **state)
 		fake_node_init(&fake_nodes[i], i);
 }
 
+static void printed_names_can_be_pasted(void **state)
+{
+	(void)state;
+	must_print("all", "explain 192.0.2.7 '203.0.113.10  80  tcp'", 0,
+		   "192.0.2.7:49152 -> 203.0.113.10:80,");
+	must_print("all", "explain 192.0.2.7:9 203.0.113.10", 0, "192.0.2.7:9 -> 203.0.113.10:80,");
+	must_print("all", "explain 192.0.2.7:9 203.0.113.10:80/udp", 0, "a datagram");
+	must_print("all", "explain 192.0.2.7:9 203.0.113.10:80/udp tcp", 2, "another protocol");
+	must_print("all", "explain 192.0.2.7:9 web/be1", 2, "is not a VIP");
+	must_print("all", "explain 2001:db8::7 203.0.113.10:80", 2,
+		   "the client has an IPv6 address");
+	must_print("all", "describe service '203.0.113.10 tcp port 80'", 0, "203.0.113.10:80/tcp");
+	must_print("all", "describe backend 'be1 of pool web'", 0, "web/be1");
+	must_print("all", "clients nobody", 2, "there is no service, pool or backend nobody");
+}
+
 static void a_problem_of_lbbgp_is_shown(void **state)
 {
 	static char *ill = "BIRD is ill";
@@ -474,6 +490,7 @@ int main(void)
 		cmocka_unit_test(status_tells_what_there_is),
 		cmocka_unit_test(vips_are_drained_by_lbbgp_alone),
 		cmocka_unit_test(the_drain_of_one_port_takes_out_no_other),
+		cmocka_unit_test(printed_names_can_be_pasted),
 		cmocka_unit_test(a_problem_of_lbbgp_is_shown),
 		cmocka_unit_test(a_process_names_its_instance),
 		cmocka_unit_test(others_tell_the_overrides),

@@ -192,7 +192,7 @@ static void says_what_is_wrong(void **state)
 	assert_int_equal(get("/api/v1/diff?FILE=/etc/shadow", ""), 400);
 	assert_int_equal(get("/api/v1/explain?vip=203.0.113.10:80", ""), 400);
 	assert_int_equal(get("/api/v1/explain?client=a&vip=b", ""), 400);
-	assert_non_null(strstr(http_body(), "client and VIP as ADDRESS:PORT"));
+	assert_non_null(strstr(http_body(), "is not a client"));
 }
 
 static void survives_nonsense(void **state)
