@@ -430,7 +430,8 @@ static void run_extra_probes(struct hf_health *h, struct hf_ms now)
 
 static bool is_overdue(const struct hf_health_target *t, struct hf_ms now)
 {
-	if (!t->is_checked_here || !t->pool->check.type)
+	/* A backend that is out of service loses its tunnel, through which probes would go. */
+	if (!t->is_checked_here || !t->pool->check.type || t->is_out_of_service)
 		return false;
 	return t->lost_probes ||
 	       (t->probe.id ? t->probe.extension_ms > OVERDUE_MS + t->rules.timeout

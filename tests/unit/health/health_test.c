@@ -701,6 +701,33 @@ static void an_overloaded_node_finds_a_dead_backend_in_time(void **state)
 	health_node_delete(h);
 }
 
+static uint32_t refuse_probe(void *context, uint32_t target)
+{
+	(void)context;
+	(void)target;
+	return 0;
+}
+
+static void checks_of_a_backend_out_of_service_are_not_overdue(void **state)
+{
+	static const struct node_callbacks calls = { refuse_probe, give_up, ignore_notice,
+						     changed };
+	struct hf_pool_member two[] = { { .name = "in", .identity = 1 },
+					{ .name = "out", .identity = 2, .is_drained = true } };
+	struct hf_pool_members pool = { &checked, two, .count = 2 };
+	const struct hf_config config = { .pools = (struct hf_config_pool *)&checked,
+					  .pool_count = 1 };
+	const struct hf_all_members members = { &config, &pool };
+	struct hf_ms now = HF_MS(0);
+	struct hf_health *h = health_node_new(&calls, NULL, 1, HF_STAMP(100), now);
+
+	(void)state;
+	assert_int_equal(hf_health_configure(h, &members, now), 0);
+	run_for(h, &now, 10000);
+	assert_int_equal(hf_health_summary(h)->overdue, 1);
+	health_node_delete(h);
+}
+
 static void a_node_that_has_lost_others_looks_for_a_witness(void **state)
 {
 	static const struct node_callbacks calls = { count_probe, give_up, ignore_notice, changed };
@@ -971,6 +998,7 @@ int main(void)
 		cmocka_unit_test(only_the_backend_itself_calls_a_local_check_passed),
 		cmocka_unit_test(an_overloaded_node_checks_backends_in_turn),
 		cmocka_unit_test(an_overloaded_node_finds_a_dead_backend_in_time),
+		cmocka_unit_test(checks_of_a_backend_out_of_service_are_not_overdue),
 		cmocka_unit_test(probes_outlast_changes),
 		cmocka_unit_test(a_node_dissents_once_others_had_their_time),
 		cmocka_unit_test(lost_probes_say_nothing),
