@@ -32,6 +32,7 @@ expect_within 10 "an lbbgp that takes over goes on with the drain" vip_is lb1 "$
 restart_lbbgp lb1
 wait_for 20 "the rest to be announced" has lb1 lbbgp 'announced == 3'
 expect "an lbbgp that is restarted remembers the drain" vip_is lb1 "$vip" withdrawn
+expect "and its author" has lb1 lbbgp 'any(.vips[]; .drain.author // "" | length > 0)'
 expect_there "the VIP is back when it is undrained" "$vip" lb1 announce lb1 "$vip"
 expect_refusal "a VIP that does not exist is refused" 1 'no service' \
     here lb1 drain service 192.0.2.254

@@ -45,7 +45,7 @@ expect "a node is drained from another" \
 expect_problem lb2 'is drained by bob .* ago: upgrade'
 changes events --count 200
 expect "the events have the drain, with author and reason" \
-    says 'lb2 lbnode: draining.*by bob: upgrade'
+    says 'node:lb2 drain, by bob: upgrade'
 expect "a script sees that the node has drained" changes wait drained node lb2
 expect "the node is undrained" changes undrain node lb2
 expect "a script can wait until all is fine" changes wait fine

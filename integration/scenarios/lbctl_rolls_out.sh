@@ -21,8 +21,10 @@ expect_refusal "one bad file keeps all nodes from taking theirs" \
 expect "nothing has changed" weights_are 100
 sed -i '/nonsense/d' "$RUN/lb3/holdfast.yaml"
 
-expect "all take theirs when all are good" lbctl lb1 reload --confirm 5
+expect "all take theirs when all are good" lbctl lb1 reload --confirm 5 --by carol
 expect "they are in force" weights_are 50
+expect "the events have one line for it, with its author" \
+    [ "$(lbctl lb1 events --since 1h | grep -c 'by carol: .*weight: 100 -> 50')" = 1 ]
 expect_json "that they are on trial is maintenance" \
     lb1 status '.state == "maintenance" and has_problem("lb1"; "CONFIG_ON_TRIAL")'
 expect_within 10 "they are taken back, since nobody confirms" weights_are 100

@@ -267,7 +267,8 @@ static int write_override(struct hf_health *health, const struct hf_shared_state
 	if (!is_end(request) && hf_hold_node_of(o->target))
 		hf_outage_guard_drain_backends(health, hf_hold_node_of(o->target),
 					       request->evidence, hf_now());
-	log_override(o, is_end(request));
+	if (!is_end(request) || effect->displaced.action)
+		log_override(o, is_end(request));
 	add_entries(effect, store, *o);
 	return 0;
 }

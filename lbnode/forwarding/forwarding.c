@@ -467,8 +467,8 @@ static void remove_drained_backend(void *context, uint16_t id)
 	const struct hf_backend none = { 0 };
 	char text[HF_ADDRESS_TEXT];
 
-	hf_notice("backend %s has drained and was removed",
-		  hf_address_format(&hf_backends_get(f->backends, id)->address, text));
+	hf_info("backend %s has drained and was removed",
+		hf_address_format(&hf_backends_get(f->backends, id)->address, text));
 	f->written_backend[id] = none;
 	f->path[id].mtu = 0;
 	f->has_queried_route[id] = false;
