@@ -187,7 +187,7 @@ static int set_drained(const struct hf_context *c, bool drain)
 		return HF_EXIT_USAGE;
 	}
 	if (strcmp(kind, "node") == 0)
-		return hf_drain_node(c, name, drain);
+		return hf_drain_node(c, hf_hold_node_of(name) ?: name, drain);
 	if (strcmp(kind, "backend") == 0)
 		return hf_drain_backend(c, name, drain);
 	if (strcmp(kind, "service") == 0)

@@ -5,6 +5,7 @@
 #include <string.h>
 
 #include "lbctl/client/gather.h"
+#include "lbctl/client/names.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
 #include "lib/base/log.h"
@@ -102,8 +103,8 @@ void hf_targets_free(struct hf_targets *t)
 
 struct hf_targets hf_targets_resolve(const char *instance, const char *name)
 {
-	const char *slash = strchr(name, '/'), *backend = slash ? slash + 1 : name;
-	const char *pool = slash ? HF_FORMAT("%.*s", (int)(slash - name), name) : "+";
+	const struct hf_backend_name parsed = hf_backend_name_parse(name);
+	const char *pool = parsed.pool[0] ? parsed.pool : "+", *backend = parsed.backend;
 	struct hf_targets t = { .count = 0 };
 	char own_name[HF_CONFIG_NAME_MAX + 1];
 	struct hf_address address;

@@ -8,6 +8,7 @@
 #include "lib/net/protocol.h"
 
 #define TEXT_SIZE 256
+#define WORDS_MAX 4
 #define SPACES	  " \t\r\n\xc2\xa0" /* and the bytes of a no-break space */
 
 /* Returns how much of the text is an address or prefix without brackets. */
@@ -90,19 +91,24 @@ bool hf_service_name_matches(const struct hf_service_name *name, const Holdfast_
 struct hf_backend_name hf_backend_name_parse(const char *text)
 {
 	struct hf_backend_name name = { .pool = "" };
-	const char *words[4] = { NULL }, *pool = "", *backend;
+	const char *words[WORDS_MAX + 1], *pool = "", *backend = text;
 	char copy[TEXT_SIZE], *rest = copy;
+	size_t count = 0;
 	uint16_t port;
 
 	snprintf(copy, sizeof(copy), "%s", text);
-	for (size_t i = 0; i < sizeof(words) / sizeof(words[0]); i++)
-		words[i] = strtok_r(rest, SPACES "/", &rest);
-	backend = words[0] ?: "";
-	if (words[3] && strcmp(words[1], "of") == 0 && strcmp(words[2], "pool") == 0) {
-		pool = words[3];
-	} else if (words[1]) {
+	while (count <= WORDS_MAX && (words[count] = strtok_r(rest, SPACES "/", &rest)))
+		count++;
+	if (count > 1 && words[count - 1][0] == '(')
+		count--;
+	if (count == 1) {
+		backend = words[0];
+	} else if (count == 2) {
 		pool = strcmp(words[0], "+") == 0 ? "" : words[0];
 		backend = words[1];
+	} else if (count == 4 && strcmp(words[1], "of") == 0 && strcmp(words[2], "pool") == 0) {
+		pool = words[3];
+		backend = words[0];
 	}
 	snprintf(name.pool, sizeof(name.pool), "%s", pool);
 	snprintf(name.backend, sizeof(name.backend), "%s", backend);

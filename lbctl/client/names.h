@@ -25,7 +25,7 @@ bool hf_service_name_parse(const char *text, struct hf_service_name *name);
 bool hf_service_name_matches(const struct hf_service_name *name,
 			     const Holdfast__ServiceState *service);
 
-#define HF_BACKEND_NAME_PART 128
+#define HF_BACKEND_NAME_PART 160
 struct hf_backend_name {
 	char pool[HF_BACKEND_NAME_PART]; /* empty: any */
 	char backend[HF_BACKEND_NAME_PART];
@@ -33,7 +33,8 @@ struct hf_backend_name {
 };
 
 /* Accepts "web1", "web/web1", "+/web1", "web web1" and "web1 of pool web". An address will do for
- * "web1". Further words are ignored, such as the rest of a table's row. */
+ * "web1", and a last word in parentheses is ignored. Any other text is taken for a name as a whole.
+ */
 struct hf_backend_name hf_backend_name_parse(const char *text);
 bool hf_backend_name_matches(const struct hf_backend_name *name,
 			     const Holdfast__BackendState *backend);

@@ -10,6 +10,7 @@
 #include "lbctl/client/sums.h"
 #include "lbctl/memory.h"
 #include "lib/base/format.h"
+#include "proto/hold.h"
 
 const char *hf_subject_kind_name(enum hf_subject_kind kind)
 {
@@ -83,10 +84,11 @@ static struct hf_subject *find_services(const struct hf_node *n, const char *tex
 {
 	struct hf_subject *list = NULL, s = { .kind = HF_SUBJECT_SERVICE };
 	struct hf_service_name name;
+	const char *pool = strncmp(text, "pool ", 5) == 0 ? text + 5 : text;
 	const bool is_address = hf_service_name_parse(text, &name);
 
 	HF_EACH (service, n->services, services) {
-		if (strcmp(text, service->pool) != 0 &&
+		if (strcmp(pool, service->pool) != 0 &&
 		    !(is_address && hf_service_name_matches(&name, service)))
 			continue;
 		s.service = service;
@@ -99,8 +101,9 @@ static struct hf_subject *find_services(const struct hf_node *n, const char *tex
 struct hf_subject *hf_subjects_find(const struct hf_cluster *c, enum hf_subject_kind kind,
 				    const char *name, uint32_t *count)
 {
-	const struct hf_node *n =
-		kind == HF_SUBJECT_NODE ? hf_cluster_node(c, name) : hf_subjects_known_by(c, kind);
+	const struct hf_node *n = kind == HF_SUBJECT_NODE
+					  ? hf_cluster_node(c, hf_hold_node_of(name) ?: name)
+					  : hf_subjects_known_by(c, kind);
 	struct hf_subject *list = NULL, s = { .kind = kind };
 
 	*count = 0;

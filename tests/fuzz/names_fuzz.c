@@ -20,7 +20,7 @@ int LLVMFuzzerTestOneInput(const uint8_t *bytes, size_t length)
 		    (!name.vips.address.family ||
 		     (name.has_ports && name.first_port > name.last_port)))
 			abort();
-		if (strchr(hf_backend_name_parse(line).backend, '/'))
+		if (strchr(hf_backend_name_parse(line).pool, '/'))
 			abort();
 	}
 	free(lines);

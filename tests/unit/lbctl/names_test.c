@@ -94,7 +94,7 @@ static void printed_backends_name_themselves(void **state)
 		" be1\n",
 		"web/be1",
 		"+/be1",
-		"web   be1   192.0.2.21  up",
+		"web   be1",
 		"be1 of pool web",
 		"web/be1 (192.0.2.21)",
 		"192.0.2.21",
@@ -102,7 +102,7 @@ static void printed_backends_name_themselves(void **state)
 		"192.0.2.21:6080",
 	};
 	static const char *const others[] = {
-		"", "web", "be10", "dns/be1", "be1 of pool dns", "192.0.2.2"
+		"", "web", "be10", "dns/be1", "be1 of pool dns", "web/be1 web/be2", "192.0.2.2"
 	};
 
 	(void)state;
