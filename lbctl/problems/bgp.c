@@ -188,7 +188,7 @@ static void find_vips_on_few_nodes(struct hf_problems *problems, const struct hf
 			       few > 1 ? HF_FORMAT(", and %u other VIPs by too few", few - 1) : "");
 }
 
-/* Limit of VIPs whose outage duration is computed: each needs a scan of all nodes' VIPs. */
+/* Limit of VIPs whose outage gets a duration and a cause: each needs a scan of all nodes' VIPs. */
 #define MAX_TIMED_VIPS 64
 
 /* Returns the time since the last node withdrew the VIP; 0: unknown. */
@@ -210,6 +210,15 @@ static uint64_t withdrawn_ms(const struct hf_cluster *c, const char *address)
 	return min_ms;
 }
 
+static bool is_drained_everywhere(const struct hf_cluster *c, const char *address)
+{
+	HF_EACH_NODE (n, c)
+		HF_EACH (v, n->lbbgp, vips)
+			if (strcmp(v->address, address) == 0 && !v->drained)
+				return false;
+	return true;
+}
+
 /* Reports VIPs that no node announces, or too few. Only nodes that answer are considered, so a
  * silent node may still announce such a VIP. */
 void hf_find_unannounced_vips(struct hf_problems *problems, const struct hf_cluster *c)
@@ -222,16 +231,21 @@ void hf_find_unannounced_vips(struct hf_problems *problems, const struct hf_clus
 		return;
 	vips = hf_vip_nodes_list(c, &count);
 	for (uint32_t i = 0, timed = 0; i < count; i++) {
+		const char *vip = vips[i].address;
 		struct hf_problem *problem;
+		bool is_drained;
 
 		if (vips[i].count || vips[i].is_drain_ineffective)
 			continue;
+		is_drained = timed < MAX_TIMED_VIPS && is_drained_everywhere(c, vip);
 		problem = hf_problem_add(
 			problems, HOLDFAST__PROBLEM__VIP_NOT_ANNOUNCED, HF_OUTAGE, NULL,
-			"lbctl bgp", "%s is announced by no node that answers", vips[i].address);
-		problem->vip = vips[i].address;
+			is_drained ? HF_FORMAT("lbctl undrain service %s", vip) : "lbctl bgp",
+			"%s is announced by no node%s", vip,
+			is_drained ? ", because it is drained" : " that answers");
+		problem->vip = vip;
 		if (timed++ < MAX_TIMED_VIPS)
-			problem->lasted_ms = withdrawn_ms(c, vips[i].address);
+			problem->lasted_ms = withdrawn_ms(c, vip);
 	}
 	if (hf_cluster_all_answered(c, HF_PART_BGP))
 		find_vips_on_few_nodes(problems, vips, count);
