@@ -1,6 +1,7 @@
 // Of what runs in browsers (web/). Without imports: eslint is not installed beside these files.
 const browser = ["AbortController", "AbortSignal", "CSS", "ResizeObserver", "TextDecoderStream", "URLSearchParams", "document", "fetch",
-	"getComputedStyle", "getSelection", "matchMedia", "sessionStorage", "setTimeout", "uPlot", "window"];
+	"getComputedStyle", "getSelection", "history", "location", "matchMedia", "sessionStorage", "setInterval", "setTimeout", "uPlot",
+	"window"];
 
 export default [{
 	languageOptions: { globals: Object.fromEntries(browser.map(name => [name, "readonly"])) },

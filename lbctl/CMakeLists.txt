@@ -14,6 +14,7 @@ add_library(lbctl_client STATIC
     client/logs.c
     client/merged_events.c
     client/names.c
+    client/backend_text.c
     client/balance_text.c
     client/override_text.c
     client/rates.c
@@ -58,6 +59,7 @@ add_library(lbctl_views STATIC
     views/clients.c
     views/clients_scope.c
     views/clients_view.c
+    views/condition.c
     views/counters.c
     views/describe.c
     views/description.c

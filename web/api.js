@@ -8,9 +8,10 @@ let waiting = null; // for the token, by all who ask
 function askForToken() {
 	waiting ??= new Promise(resolve => {
 		form.hidden = false;
+		form.querySelector("span").hidden = !token;
 		form.onsubmit = event => {
 			event.preventDefault();
-			token = form.elements.token.value;
+			token = form.elements.token.value.trim();
 			sessionStorage.setItem("token", token);
 			form.hidden = true;
 			waiting = null;
@@ -22,19 +23,20 @@ function askForToken() {
 
 // `patienceMs`: for the answer to begin, and to end; null: it has no end, unless `signal` ends it.
 async function request(view, parameters, accept, patienceMs, signal = null) {
-	const headers = { Accept: accept };
+	const headers = { Accept: accept }, used = token;
 
 	if (token)
 		headers.Authorization = `Bearer ${token}`;
 	const response = await fetch(`${path}${view}?${new URLSearchParams(parameters)}`,
 		{ headers, signal: patienceMs ? AbortSignal.timeout(patienceMs) : signal })
 		.catch(() => {
-			throw new Error("do lbctl serve and the SSH tunnel to it still run?");
+			throw new Error("lbctl serve, or the SSH tunnel to it, has stopped or hangs");
 		});
 
 	if (response.status !== 401)
 		return response;
-	await askForToken();
+	if (used === token)
+		await askForToken();
 	return request(view, parameters, accept, patienceMs, signal);
 }
 

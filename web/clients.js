@@ -1,8 +1,10 @@
 // The busiest clients, as `lbctl clients` has them. Counting costs the nodes time for each packet,
 // so the page asks only on request, and only while this section is on the screen.
 import { ask } from "./api.js";
-import { make, prose, rate, replace } from "./dom.js";
+import { make, prose, rate, replace, when } from "./dom.js";
 import { backendName, serviceName } from "./rates.js";
+import { Table } from "./table.js";
+import { bind, choice, choose, onChoice } from "./view.js";
 
 const timeoutMs = 30000; // other viewers' questions come first
 const pauseMs = 1100; // the server repeats an answer for a second
@@ -10,37 +12,43 @@ const suggestionsMax = 1000;
 const measures = { packets: "packets/s", bytes: "bytes/s", connections: "new connections/s" };
 const root = document.querySelector("#clients");
 const form = root.querySelector("form");
-const button = form.querySelector("button");
 const note = root.querySelector("[role=status]");
 const result = root.querySelector(".result");
-const names = { service: [], backend: [] };
+let answer = null;
 let run = null; // identifies the loop that asks; null: stopped
 
+// The nodes keep the clients that are busiest by the measure that the table is sorted by.
+function chosenMeasure() {
+	return Object.keys(measures).find(name => choice("clients.sort").endsWith(measures[name])) ?? "packets";
+}
+
 // As on a terminal: an estimate, a lower bound, or both.
-function markOf({ sampled, complete }, margin) {
-	if (sampled)
-		return complete ? "~" : "≥~";
-	return complete && !margin ? "" : "≥";
+function markOf(margin) {
+	if (answer.sampled)
+		return answer.complete ? "~" : "≥~";
+	return answer.complete && !margin ? "" : "≥";
 }
 
-function numberCell(title, text) {
-	return make("td", { class: "number", "data-title": title }, text);
+function percentColumn(title, value, digits) {
+	return { title, value, cell: client => value(client) ? `${(100 * value(client)).toFixed(digits)} %` : "", isNumber: true };
 }
 
-function showClient(answer, client) {
-	const [count, total] = [client[answer.sort], answer.total[answer.sort]];
-	const margin = count && client.margin[answer.sort];
-
-	return make("tr", null,
-		make("td", null, make("b", null, client.address ?? "all")),
-		Object.entries(measures).map(([name, title]) => numberCell(title,
-			markOf(answer, client.margin[name]) + rate(client[`${name}_per_second`]))),
-		numberCell("share", total ? `${(100 * count / total).toFixed(1)} %` : ""),
-		numberCell("margin", margin ? `${Math.ceil(100 * margin / count)} %` : ""));
-}
+const table = new Table("clients", result, {
+	order: "-packets/s",
+	columns: [
+		{ title: "client", value: client => client.address, cell: client => make("b", null, client.address ?? "all") },
+		...Object.entries(measures).map(([name, title]) => ({ title, isNumber: true, isKept: true,
+			value: client => client.address && client[name],
+			cell: client => markOf(client.margin[name]) + rate(client[`${name}_per_second`]) })),
+		percentColumn("share", client => client.address && client[answer.sort] / (answer.total[answer.sort] || 1), 1),
+		percentColumn("margin", client => client[answer.sort] && client.margin[answer.sort] / client[answer.sort], 1),
+	],
+});
+const remarks = result.appendChild(make("div"));
 
 function listRemarks({ clients, total, sort, sampled, complete, nodes }) {
 	return [
+		`The busiest by ${sort}, at ${when(Date.now())}.`,
 		!clients.length && total[sort] > 0 &&
 			`No client stands out: each has too few ${sort}.`,
 		sampled && "Figures with ~ are estimated from samples.",
@@ -49,15 +57,11 @@ function listRemarks({ clients, total, sort, sampled, complete, nodes }) {
 	].filter(Boolean).map(text => make("p", { class: "faint" }, prose(text)));
 }
 
-function showAnswer(answer) {
-	const titles = ["client", ...Object.values(measures), "share", "margin"].map((title, i) =>
-		make("th", { scope: "col", class: i ? "number" : null }, title));
-	const rows = [...answer.clients, answer.total].map(client => showClient(answer, client));
-
-	replace(result, [
-		make("table", null, make("thead", null, make("tr", null, titles)),
-			make("tbody", null, rows)),
-		...listRemarks(answer)]);
+function showAnswer(latest) {
+	answer = latest;
+	table.show([...answer.clients, answer.total]);
+	replace(remarks, listRemarks(answer));
+	result.hidden = false;
 }
 
 function isOnScreen() {
@@ -71,68 +75,57 @@ function setNote(text, kind = "faint") {
 	replace(note, prose(text));
 }
 
-function stop(text, kind) {
-	run = null;
-	button.textContent = "Count";
-	result.replaceChildren();
-	setNote(text, kind);
-}
+async function poll(self) {
+	const name = choice("of").trim();
 
-async function poll(question, self) {
 	while (run === self) {
 		const isWatched = isOnScreen();
 
 		setNote(isWatched ? "Counting on all nodes." : "Paused while out of sight.");
-		const answer = isWatched && await ask("clients", question, timeoutMs);
+		const latest = isWatched && await ask("clients", { ...name && { name }, sort: chosenMeasure() }, timeoutMs);
 
-		if (answer && run === self)
-			showAnswer(answer);
+		if (latest && run === self)
+			showAnswer(latest);
 		await new Promise(resolve => setTimeout(resolve, pauseMs));
 	}
 }
 
 function start() {
-	const { kind, name, sort } = form.elements;
-	const scope = kind.value && name.value.trim() ? { [kind.value]: name.value.trim() } : {};
 	const self = run = {};
 
-	button.textContent = "Stop";
-	result.replaceChildren();
-	poll({ ...scope, sort: sort.value }, self)
-		.catch(error => run === self && stop(error.message, "bad"));
+	poll(self).catch(error => {
+		if (run !== self)
+			return;
+		choose({ count: "" }, "clients");
+		setNote(error.message, "bad");
+	});
 }
 
-function updateNameField() {
-	const { kind, name } = form.elements;
-
-	name.parentElement.hidden = !kind.value;
-	name.required = Boolean(kind.value);
-	replace(name.list, (names[kind.value] ?? []).map(value => make("option", { value })));
+function update() {
+	if (Boolean(choice("count")) === Boolean(run))
+		return;
+	run = null;
+	result.hidden = true;
+	setNote("");
+	form.querySelector("button").textContent = choice("count") ? "Stop" : "Count";
+	if (choice("count"))
+		start();
 }
 
 export function offerClientScopes({ services, backends }) {
-	names.service = services.slice(0, suggestionsMax)
-		.map(s => serviceName(s).replace(" ", "/"));
-	names.backend = backends.slice(0, suggestionsMax).map(backendName);
-	updateNameField();
+	const names = [...services.slice(0, suggestionsMax).map(serviceName),
+		...backends.slice(0, suggestionsMax).map(backendName)];
+
+	replace(form.elements.of.list, names.map(value => make("option", { value })));
 }
 
 export function openClients() {
+	bind(form.elements, "clients");
+	// The table must not pass for the answer to another question.
+	form.addEventListener("input", () => choose({ count: "" }, "clients"));
 	form.onsubmit = event => {
 		event.preventDefault();
-		if (run)
-			stop("");
-		else
-			start();
+		choose({ count: run ? "" : "1" }, "clients");
 	};
-	// The table must not pass for the answer to another question.
-	form.oninput = ({ target }) => {
-		if (target.name === "kind")
-			form.elements.name.value = "";
-		updateNameField();
-		if (run && target.name === "sort")
-			start();
-		else
-			stop("");
-	};
+	onChoice(update);
 }

@@ -7,20 +7,69 @@ export function make(tag, attributes, ...children) {
 	for (const [name, value] of Object.entries(attributes ?? {}))
 		if (value !== null && value !== undefined && value !== false)
 			element.setAttribute(name, value === true ? "" : value);
-	element.append(...children.flat().filter(child => child !== null && child !== undefined));
+	for (const child of children.flat())
+		if (child !== null && child !== undefined)
+			element.append(child);
 	return element;
 }
 
-// Puts new children in place, unless they would be the same, or their text is selected: somebody
-// copies it.
-export function replace(parent, children) {
-	const selection = getSelection();
-	const next = make("div", null, ...children);
+// A child is known by its tag and its data-key, and among equal ones by its place.
+function indexChildren(parent) {
+	const counts = new Map();
 
-	if (next.innerHTML === parent.innerHTML ||
-	    (!selection.isCollapsed && parent.contains(selection.anchorNode)))
+	return new Map([...parent.childNodes].map(child => {
+		const kind = `${child.nodeName} ${child.dataset?.key}`;
+
+		counts.set(kind, (counts.get(kind) ?? 0) + 1);
+		return [`${kind} ${counts.get(kind)}`, child];
+	}));
+}
+
+function patch(node, wanted) {
+	if (node.isEqualNode(wanted))
 		return;
-	parent.replaceChildren(...next.childNodes);
+	if (!node.attributes) {
+		node.data = wanted.data;
+		return;
+	}
+	for (const name of node.getAttributeNames().filter(name => !wanted.hasAttribute(name)))
+		node.removeAttribute(name);
+	for (const { name, value } of wanted.attributes)
+		node.setAttribute(name, value);
+	patchChildren(node, wanted);
+}
+
+function patchChildren(parent, wanted) {
+	const old = indexChildren(parent), next = indexChildren(wanted);
+
+	for (const [key, child] of old)
+		if (!next.has(key))
+			child.remove();
+	let place = parent.firstChild;
+
+	for (const [key, child] of next) {
+		if (old.has(key))
+			patch(old.get(key), child);
+		if (old.get(key) === place)
+			place = place.nextSibling;
+		else
+			parent.insertBefore(old.get(key) ?? child, place);
+	}
+}
+
+// Changes the parent's children in place, until they equal these. A node that moves or gets another
+// text loses the selection and the focus, so both are restored.
+export function replace(parent, children) {
+	const selection = getSelection(), focused = document.activeElement;
+	const ends = selection.isCollapsed ? []
+		: [[selection.anchorNode, selection.anchorOffset], [selection.focusNode, selection.focusOffset]];
+
+	patchChildren(parent, make("div", null, children));
+	if (focused !== document.activeElement)
+		focused.focus({ preventScroll: true });
+	if (ends.some(([node]) => parent.contains(node)) && ends.every(([node]) => node.isConnected))
+		selection.setBaseAndExtent(...ends.flatMap(([node, offset]) =>
+			[node, Math.min(offset, (node.data ?? node.childNodes).length)]));
 }
 
 // "11.2k"; what is not known is a "?".
@@ -64,18 +113,19 @@ export function count(amount, noun) {
 	return `${amount} ${noun}${amount === 1 ? "" : "s"}`;
 }
 
-const classes = {
-	good: ["alive", "ready", "up", "normal", "Established", "fine", "announced"],
-	bad: ["dead", "down", "not ready", "panic", "fail-open", "failing", "degraded", "outage", "fault", "silent", "unknown", "no answer"],
-	planned: ["drained", "disabled", "pending", "left", "maintenance"],
-	open: ["not checked", "other role"],
-};
-
-// Few colours, which mean the same everywhere; the word stands beside them.
-export function classOf(state) {
-	return Object.keys(classes).find(name => classes[name].includes(state)) ?? "doubtful";
+// The grade of a condition (lbctl/views/condition.h) is the class that colours it.
+export function mark({ name, grade, reason }) {
+	return make("span", { class: `mark ${grade}`, title: reason || null }, name);
 }
 
-export function mark(state, kind = classOf(state)) {
-	return make("span", { class: `mark ${kind}` }, state);
+// The worse, the lower.
+export function rank({ grade }) {
+	return ["bad", "doubtful", "planned", "neutral", "good"].indexOf(grade);
+}
+
+// Returns a test of texts for all words of the filter, which may be a name as lbctl prints it.
+export function makeFilter(filter) {
+	const words = filter.toLowerCase().split(/[\s()]+/).filter(word => !["", "of", "pool", "port"].includes(word));
+
+	return text => words.every(word => text.toLowerCase().includes(word));
 }

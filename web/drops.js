@@ -8,10 +8,11 @@ const kept = 100;
 const recentMs = 60000;
 const root = document.querySelector("#drops");
 const button = root.querySelector("button");
-const note = root.querySelector("p");
+const note = root.querySelector("[role=status]");
 const counts = root.querySelector("ul");
 const list = root.querySelector("ol");
 const counted = new Map(); // by node and reason: packets until now, the rate, and when it was not 0
+const openedAt = Date.now();
 let lookedAt = 0; // by the server's clock, in ms
 let watching = null;
 
@@ -27,7 +28,8 @@ function countDrop({ node, reason, packets }, seconds) {
 function showCount({ node, reason, rate, grownAt }) {
 	const now = rate ? `${number(Math.ceil(rate))} a second` : `the last at ${when(grownAt)}`;
 
-	return make("li", { class: "bad" }, make("b", null, `${node}: `), reason, make("small", null, `, ${now}`));
+	return make("li", { class: "plain", "data-key": `${node} ${reason}` }, make("b", null, `${node}: `), prose(reason),
+		make("small", null, `, ${now}`));
 }
 
 // What was dropped within a minute, the most first.
@@ -41,7 +43,7 @@ export function showDrops({ drops, at_ms: at }) {
 		.sort((a, b) => b.rate - a.rate || b.grownAt - a.grownAt);
 
 	replace(counts, recent.length ? recent.map(showCount)
-		: [make("li", { class: "plain" }, "None within a minute.")]);
+		: [make("li", { class: "plain" }, `None since ${when(Math.max(openedAt, Date.now() - recentMs))}.`)]);
 }
 
 function endOf(address, port) {

@@ -1,6 +1,7 @@
 // Events as they come, the newest first. One that several nodes report is shown once.
 import { follow } from "./api.js";
-import { make, prose, when } from "./dom.js";
+import { make, prose, replace, when } from "./dom.js";
+import { bind, choice, onChoice } from "./view.js";
 
 const kept = 300;
 const warning = 4; // and below it: syslog's levels
@@ -9,6 +10,7 @@ const sameEventMs = 5000;
 const namesMax = 4; // of nodes in a row
 const shown = []; // the oldest first: each event's first report, its nodes, and its row
 const list = document.querySelector("#events ol");
+const note = document.querySelector("#events [role=status]");
 const known = new Set(); // after a new connection the last ones come again
 
 function keyOf(event) {
@@ -17,8 +19,9 @@ function keyOf(event) {
 
 function show(event) {
 	const at = new Date(event.at_ms);
-	const level = event.level < warning ? "bad" : event.level === warning ? "doubtful" : "plain";
-	const words = { bad: "error ", doubtful: "warning ", plain: null };
+	const level = event.is_change ? "planned"
+		: event.level < warning ? "bad" : event.level === warning ? "doubtful" : "plain";
+	const words = { bad: "error ", doubtful: "warning ", planned: "change ", plain: null };
 
 	return make("li", { class: level },
 		make("time", { datetime: at.toISOString(), title: at.toLocaleString() },
@@ -49,11 +52,13 @@ function addReport(event) {
 	nodes.sort((a, b) => a.localeCompare(b, "en", { numeric: true }));
 	const more = nodes.length > namesMax ? ` and ${nodes.length - namesMax} more` : "";
 
-	source.textContent = `${nodes.slice(0, namesMax).join(", ")}${more} ${event.program}`;
+	if (!event.is_change) // the API has only one node's report of it
+		source.textContent = `${nodes.slice(0, namesMax).join(", ")}${more} ${event.program}`;
 	source.title = nodes.join(", ");
 }
 
 function take(events) {
+	replace(note, []);
 	for (const event of events.filter(e => !known.has(keyOf(e)))) {
 		known.add(keyOf(event));
 		addReport(event);
@@ -62,11 +67,22 @@ function take(events) {
 		shown.shift().row.remove();
 }
 
+// A browser opens six connections to a server at most, so background tabs give theirs up.
 export async function followEvents() {
-	document.querySelector("#events input").onchange = event =>
-		list.classList.toggle("short", event.target.checked);
+	let stream = null;
+
+	bind(document.querySelectorAll("#events input"), "events");
+	onChoice(() => list.classList.toggle("short", Boolean(choice("events.short"))));
+	document.addEventListener("visibilitychange", () => document.hidden && stream?.abort());
 	for (;;) {
-		await follow("events", take).catch(() => null); // the page says already that nobody answers
+		while (document.hidden)
+			await new Promise(resolve => document.addEventListener("visibilitychange", resolve, { once: true }));
+		stream = new AbortController();
+		const why = await follow("events", take, stream.signal).catch(error => error.message);
+
+		if (stream.signal.aborted)
+			continue;
+		replace(note, [`New events do not arrive: ${why ?? "the server has closed the connection"}.`]);
 		await new Promise(resolve => setTimeout(resolve, retryMs));
 	}
 }

@@ -1,6 +1,6 @@
 // Routers, nodes and pools from left to right. Lines are BGP sessions, and shares of the packets.
 // Where there are many, those that are well become one box.
-import { classOf, count, make, mark, number, replace } from "./dom.js";
+import { count, make, mark, number, rank, replace } from "./dom.js";
 
 const nodesMost = 12;
 const poolsMost = 10;
@@ -29,16 +29,16 @@ function sum(list, value) {
 	return list.reduce((total, entry) => total + (value(entry) ?? 0), 0);
 }
 
-function isReady(node) {
-	return node.state === "ready";
+function worstOf(list) {
+	return list.map(entry => entry.condition).reduce((a, b) => rank(b) < rank(a) ? b : a);
 }
 
-function isWhole(pool) {
-	return classOf(pool.state) !== "bad" && pool.usable === pool.total;
+function isWell({ condition }) {
+	return condition.grade === "good" || condition.grade === "neutral";
 }
 
 // Those that are not well, then the first of the others, then the rest as one.
-function group(list, most, isWell) {
+function group(list, most) {
 	if (list.length <= most)
 		return list.map(entry => [entry]);
 	const ill = list.filter(entry => !isWell(entry)).slice(0, most);
@@ -48,18 +48,17 @@ function group(list, most, isWell) {
 	return [...ill, ...alone].map(entry => [entry]).concat(well.length ? [well] : []);
 }
 
-function box(key, title, state, kind, ...rest) {
-	return make("div", { class: `box ${kind}`, "data-key": key },
-		make("div", { class: "title" }, make("b", null, title), mark(state, kind)),
+function box(key, title, condition, ...rest) {
+	return make("div", { class: `box ${condition.grade}`, "data-key": key },
+		make("div", { class: "title" }, make("b", null, title), mark(condition)),
 		rest);
 }
 
 function boxOfRouter(name, sessions) {
-	const up = sessions.filter(s => s.state === "Established").length;
+	const up = sessions.filter(s => s.condition.grade === "good").length;
+	const worst = worstOf(sessions);
 
-	const state = up === sessions.length ? "up" : up ? "partly up" : "down";
-
-	return box(`router ${name}`, name, state, classOf(state),
+	return box(`router ${name}`, name, { ...worst, name: up && up < sessions.length ? "partly up" : worst.name },
 		make("small", null, `${up} of ${count(sessions.length, "session")}`));
 }
 
@@ -72,48 +71,44 @@ function share(entries, all) {
 }
 
 // What is said of several, some of which may be ill, too: there were too many to show each.
-function stateOfSeveral(list, isWell, good) {
-	const ill = list.filter(entry => !isWell(entry)).length;
+function conditionOfSeveral(list) {
+	const worst = worstOf(list);
+	const alike = list.filter(({ condition }) => condition.name === worst.name).length;
 
-	return ill ? [`${ill} not ${good}`, "bad"] : [good, "good"];
+	return alike === list.length ? worst : { ...worst, name: `${alike} ${worst.name}` };
 }
 
 function boxOfNodes(nodes, all) {
-	const [{ name, state }] = nodes;
+	const [{ name }] = nodes;
 
-	return nodes.length === 1 ? box(`node ${name}`, name, state, classOf(state), share(nodes, all))
-		: box(`node ${name}`, count(nodes.length, "other node"),
-			...stateOfSeveral(nodes, isReady, "ready"), share(nodes, all));
+	return box(`node ${name}`, nodes.length === 1 ? name : count(nodes.length, "other node"),
+		conditionOfSeveral(nodes), share(nodes, all));
 }
 
 function cellsOf(backends) {
 	if (backends.length > cellsMost)
 		return null;
 	return make("span", { class: "cells", "aria-hidden": "true" },
-		backends.map(b => make("i", { class: classOf(b.state) })));
+		backends.map(b => make("i", { class: b.condition.grade })));
 }
 
-// "58 up, be7 down (Connection refused), be9 drained"
+// "58 up; be7 down; be9 drained"
 function wordsOf(backends) {
-	const up = backends.filter(b => b.state === "up").length;
-	const others = backends.filter(b => b.state !== "up");
-	const named = others.slice(0, 3).map(b =>
-		`${b.name} ${b.state}${b.state === "down" && b.cause ? ` (${b.cause})` : ""}`);
+	const up = backends.filter(b => b.condition.name === "up").length;
+	const others = backends.filter(b => b.condition.name !== "up");
+	const named = others.slice(0, 3).map(b => `${b.name} ${b.condition.name}`);
 
 	if (others.length > named.length)
 		named.push(`${others.length - named.length} more not up`);
-	return [`${up} up`, ...named].join(", ");
+	return [`${up} up`, ...named].join("; ");
 }
 
 function boxOfPools(pools, backends, all) {
 	const [first] = pools;
 	const members = pools.flatMap(pool => backends.get(pool.name) ?? []);
-	const isPart = classOf(first.state) !== "bad" && first.usable < first.total;
-	const state = isPart ? `${first.usable}/${first.total} usable` : first.state;
-	const head = pools.length === 1 ? [first.name, state, classOf(state)]
-		: [count(pools.length, "other pool"), ...stateOfSeveral(pools, isWhole, "whole")];
 
-	return box(`pool ${first.name}`, ...head, share(pools, all), cellsOf(members),
+	return box(`pool ${first.name}`, pools.length === 1 ? first.name : count(pools.length, "other pool"),
+		conditionOfSeveral(pools), share(pools, all), cellsOf(members),
 		make("small", null, wordsOf(members)));
 }
 
@@ -144,7 +139,7 @@ function linesOfSessions({ routers, nodes }) {
 		for (const session of sessions) {
 			const nodes_ = nodes.find(list => list.some(n => n.name === session.node));
 			const key = `${name} ${nodes_?.[0].name}`;
-			const isUp = session.state === "Established" && drawnLines.get(key)?.isUp !== false;
+			const isUp = session.condition.grade !== "bad" && drawnLines.get(key)?.isUp !== false;
 
 			if (nodes_)
 				drawnLines.set(key, { router: name, node: nodes_[0].name, isUp });
@@ -185,9 +180,9 @@ export function drawPicture(status, totals) {
 	const ofNodes = sum(status.nodes, n => n.packets_per_second);
 	const ofPools = sum(status.pools, p => p.packets_per_second);
 	const byRate = (a, b) => (b.packets_per_second ?? 0) - (a.packets_per_second ?? 0);
-	const nodes = group(status.nodes, nodesMost, isReady);
+	const nodes = group(status.nodes, nodesMost);
 	const ordered = status.pools.length > poolsMost ? [...status.pools].sort(byRate) : status.pools;
-	const pools = group(ordered, poolsMost, isWhole);
+	const pools = group(ordered, poolsMost);
 	const routers = new Map(), backends = new Map();
 
 	for (const s of totals.sessions)

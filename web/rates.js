@@ -1,6 +1,7 @@
 // The last ten minutes of all nodes, services and backends; the busiest of them as lines.
 import { ask } from "./api.js";
-import { duration, make, number, rate, replace } from "./dom.js";
+import { duration, make, makeFilter, number, rate, replace } from "./dom.js";
+import { bind, onChoice } from "./view.js";
 
 const keptS = 600;
 const pastStepS = 10; // PastRates
@@ -31,10 +32,11 @@ function push(kind, rates) {
 	}
 }
 
+// As `lbctl describe` names it.
 export function serviceName(s) {
-	const ports = s.last_port ? `${s.port}-${s.last_port}` : s.port || "*";
+	const ports = s.last_port ? `${s.port}-${s.last_port}` : s.port || "all";
 
-	return `${s.address.includes(":") ? `[${s.address}]` : s.address}:${ports} ${s.protocol}`;
+	return `${s.address.includes(":") ? `[${s.address}]` : s.address}:${ports}/${s.protocol}`;
 }
 
 export function backendName(b) {
@@ -98,9 +100,13 @@ function weightOf(values) {
 	return values.slice(-30).reduce((sum, value) => sum + (value ?? 0), 0);
 }
 
+function chosenHistory() {
+	return history[controls.rates.value || "node"];
+}
+
 function choose() {
-	const filter = controls.filter.value.toLowerCase();
-	const all = [...history[controls.kind.value]].filter(([name]) => name.toLowerCase().includes(filter));
+	const matches = makeFilter(controls["rates.named"].value);
+	const all = [...chosenHistory()].filter(([name]) => matches(name));
 
 	return all.map(([name, values]) => [name, weightOf(values)])
 		.sort((a, b) => b[1] - a[1] || a[0].localeCompare(b[0], "en", { numeric: true }))
@@ -163,13 +169,13 @@ function makePlot(size) {
 }
 
 function showLegend(all) {
-	replace(root.querySelector(".legend"), names.map((name, i) => make("li", null,
+	replace(root.querySelector(".legend"), names.map((name, i) => make("li", { "data-key": name },
 		make("i", { class: `line-${i + 1}` }), make("span", null, name),
 		make("b", null, rate(all.get(name)?.at(-1))))));
 }
 
 export function drawRates(isOther) {
-	const all = history[controls.kind.value];
+	const all = chosenHistory();
 	const next = choose();
 
 	if (isOther || !plot || next.join("\n") !== names.join("\n")) {
@@ -189,7 +195,8 @@ export function drawRates(isOther) {
 export function openRates() {
 	const again = () => times.length && drawRates(true);
 
-	root.querySelector("form").oninput = again;
+	bind(controls, "rates");
+	onChoice(() => times.length && drawRates(false));
 	root.querySelector("form").onsubmit = event => event.preventDefault();
 	matchMedia("(prefers-color-scheme: dark)").onchange = again;
 	new ResizeObserver(again).observe(plotAt);

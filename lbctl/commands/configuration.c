@@ -93,6 +93,7 @@ const struct hf_command hf_configuration_commands[] = {
 		.summary = "List the revisions of the configuration",
 		.details = "Each apply, reload or rollback that has changed a value is a revision. "
 			   "`lbctl rollback --to REVISION` returns to one.",
+		.api_parameters = "",
 	},
 	{
 		.name = "reload",

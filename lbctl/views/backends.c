@@ -1,84 +1,9 @@
 // SPDX-License-Identifier: BSD-2-Clause
-#include "lbctl/client/balance_text.h"
+#include "lbctl/client/backend_text.h"
 #include "lbctl/memory.h"
 #include "lbctl/client/gather.h"
-#include "lbctl/client/override_text.h"
 #include "lbctl/client/sums.h"
 #include "lbctl/views/view.h"
-#include "lib/base/format.h"
-
-/* Appends the role that explains the weight of a backend that is up, such as "standby" or "backup,
- * in use". Appends nothing for an ordinary backend. */
-static void append_role(char **text, const Holdfast__BackendState *b)
-{
-	if (b->backup)
-		hf_append_text(text, "%s", b->weight ? "backup, in use" : "backup, spare");
-	else if (b->one_primary && !b->weight)
-		hf_append_text(text, "a second primary, not in use");
-	else if (b->one_active)
-		hf_append_text(text, "%s", b->weight ? "active" : "standby");
-	else if (!b->weight)
-		hf_append_text(text, "reports weight 0");
-	else if (!b->checked)
-		hf_append_text(text, "not checked");
-	if (b->reported_weight)
-		hf_append_text(text, "%sreports weight %u", b->backup || b->one_active ? "; " : "",
-			       b->reported_weight);
-}
-
-static void append_removal(char **text, const struct hf_backend_sum *sum)
-{
-	const Holdfast__BackendState *b = sum->first;
-
-	hf_append_text(text, "no longer in the pool's list");
-	if (b->checked && !b->verdict_up)
-		hf_append_text(text, "; its check fails: %s", b->cause);
-	else if (sum->pins)
-		hf_append_text(text, "; it keeps its flows");
-	else if (b->may_fall_back)
-		hf_append_text(text, "; it would serve if no listed backend could");
-}
-
-/* The reason for the backend's state: an override, a failed check, the member file or its role. */
-static struct hf_cell explain_state(const struct hf_backend_sum *sum)
-{
-	const Holdfast__BackendState *b = sum->first;
-	const Holdfast__OverrideState *o = b->override;
-	struct hf_cell cell = hf_cell_plain("");
-
-	if (hf_backend_is(b, HF_USABLE_PENDING))
-		hf_append_text(&cell.text, "it has not passed a new check yet");
-	else if (hf_backend_is(b, HF_USABLE_REMOVED))
-		append_removal(&cell.text, sum);
-	else if (o)
-		hf_append_text(&cell.text, "%s by %s: %s",
-			       o->hold[0] ? HF_OVERRIDE_KIND(o) : o->action, o->author, o->reason);
-	else if (b->other_role)
-		hf_append_text(&cell.text, "as expected, since it is not %s: %s",
-			       b->one_primary ? "the primary" : "a replica", b->cause);
-	else if (hf_backend_is(b, HF_USABLE_DOWN))
-		hf_append_text(&cell.text, "%s%s", b->on_trial ? "on trial; " : "",
-			       sum->best_explanation->cause);
-	else if (sum->penalised)
-		hf_append_text(&cell.text, "down for some services: %s", sum->penalised->cause);
-	else if (sum->best_explanation->finding[0])
-		hf_append_text(&cell.text, "%s", sum->best_explanation->finding);
-	else if (hf_backend_is(b, HF_USABLE_DRAINED))
-		hf_append_text(&cell.text, "drained by the pool's member file");
-	else if (b->fallback)
-		hf_append_text(&cell.text, "removed, but its pool lists no usable backend");
-	else
-		append_role(&cell.text, b);
-	if (o && o->seconds_left)
-		hf_append_text(&cell.text, " (another %s)", HF_DURATION_STR(o->seconds_left));
-	if (b->balance && b->weight && !o) {
-		hf_append_text(&cell.text, "%s", cell.text[0] ? "; " : "");
-		hf_append_balance(&cell.text, b->balance);
-	}
-	if (sum->dissents)
-		hf_append_text(&cell.text, "%s%s", cell.text[0] ? "; " : "", sum->dissents);
-	return cell;
-}
 
 static const struct hf_column columns[] = {
 	{ "pool", 0 },
@@ -107,7 +32,7 @@ static struct hf_cell make_rate_cell(const struct hf_backend_sum *sum, double ra
 static void add_backend_row(struct hf_table *t, const struct hf_backend_sum *sum, bool is_complete,
 			    bool is_on_some_nodes)
 {
-	struct hf_cell reason = explain_state(sum);
+	struct hf_cell reason = { .text = hf_backend_explain(sum) };
 	const Holdfast__BackendState *b = sum->first;
 	const bool has_verdict = b->verdict_passed;
 

@@ -5,6 +5,7 @@
 #include "lbctl/client/exported_vips.h"
 #include "lbctl/client/override_text.h"
 #include "lbctl/memory.h"
+#include "lbctl/views/condition.h"
 #include "lbctl/views/status.h"
 
 #include <string.h>
@@ -230,13 +231,10 @@ static int64_t put_service_nodes(struct description *d)
 
 static void describe_service(struct description *d)
 {
-	static const char *const states[] = {
-		[HF_OUTAGE] = "outage", [HF_FAULT] = "degraded", [HF_MAINTENANCE] = "maintenance"
-	};
 	const Holdfast__ServiceState *s = d->subject->service;
 	const int64_t age = min_age(put_service_nodes(d), put_service_backends(d));
 
-	put_text(d, "state", d->problem ? states[d->problem->severity] : "fine");
+	put_text(d, "state", hf_condition_of_problem(d->problem).name);
 	put_age(d, age_of_problem(d));
 	/* Fall back on the last change of backends or announcements as the start of the state,
 	 * unless the service has a problem that is unrelated to both. */
@@ -266,23 +264,19 @@ static void put_node_state(struct description *d, const struct hf_node *n)
 {
 	const Holdfast__NodeFacts *f = n->lbnode;
 
+	put_text(d, "state", hf_condition_of_node(n, d->problem).name);
 	if (!hf_node_can_query(n)) {
-		put_text(d, "state", hf_node_liveness_name(n->liveness));
 		put_age(d, n->since_ms);
 	} else if (!f) {
-		put_text(d, "state", "silent");
+		return;
 	} else if (f->draining) {
-		put_text(d, "state", "drained");
 		put_text(d, "reason", HF_DRAINED_BY(f));
 		put_age(d, f->drain ? d->now - (int64_t)f->drain->set_at : NO_AGE);
 	} else if (!f->ready) {
-		put_text(d, "state", "not ready");
 		put_text(d, "reason", f->why_not);
 	} else if (d->problem && d->problem->severity <= HF_FAULT) {
-		put_text(d, "state", d->problem->severity == HF_OUTAGE ? "outage" : "degraded");
 		put_age(d, age_of_problem(d));
 	} else {
-		put_text(d, "state", "ready");
 		put_age(d, age_of_readiness(n));
 	}
 }

@@ -70,13 +70,18 @@ static void evaluate_cluster(struct hf_status *s, const struct hf_context *conte
 	s->state = find_state(s);
 }
 
+void hf_status_collect_with(struct hf_status *s, const struct hf_context *context,
+			    unsigned int parts)
+{
+	s->cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS | parts, context->node);
+	evaluate_cluster(s, context, HF_PART_FACTS | HF_PART_BACKENDS);
+}
+
 void hf_status_collect(struct hf_status *s, const struct hf_context *context)
 {
 	/* Only a terminal gets the table of overrides, since scripts parse the tables in a pipe. */
-	const unsigned int overrides = hf_screen_width() && !context->json ? HF_PART_OVERRIDES : 0;
-
-	s->cluster = hf_gather(context->instance, HF_PROBLEMS_PARTS | overrides, context->node);
-	evaluate_cluster(s, context, HF_PART_FACTS | HF_PART_BACKENDS);
+	hf_status_collect_with(s, context,
+			       hf_screen_width() && !context->json ? HF_PART_OVERRIDES : 0);
 }
 
 void hf_status_collect_problems(struct hf_status *s, const struct hf_context *context)
@@ -262,7 +267,7 @@ static json_t *json_of_vips(const struct hf_cluster *c)
 	return list;
 }
 
-static json_t *json_of_status(const struct hf_status *s)
+json_t *hf_json_of_status(const struct hf_status *s)
 {
 	json_t *problems = json_array(), *nodes = json_array(), *pools = json_array();
 	bool is_complete = hf_cluster_has_all_samples(s->cluster, HF_PART_BACKENDS);
@@ -296,7 +301,7 @@ int hf_command_status(const struct hf_context *context)
 	if (context->node && !s.cluster->count)
 		hf_error("there is no node %s; `lbctl nodes` lists them", context->node);
 	if (context->json)
-		hf_print_json(context, json_of_status(&s));
+		hf_print_json(context, hf_json_of_status(&s));
 	else
 		hf_status_show(stdout, &s, context->all);
 	hf_status_free(&s);

@@ -33,6 +33,9 @@ struct hf_status {
 /* Queries all nodes, and finds their problems. Lasts at least 200 ms, because counters are read
  * twice. */
 void hf_status_collect(struct hf_status *status, const struct hf_context *context);
+/* Like hf_status_collect(), and fetches these parts of the nodes' state, too. */
+void hf_status_collect_with(struct hf_status *status, const struct hf_context *context,
+			    unsigned int parts);
 /* Like hf_status_collect(), but without the pools' rates, which in a large cluster are half of the
  * work. */
 void hf_status_collect_problems(struct hf_status *status, const struct hf_context *context);
@@ -45,6 +48,7 @@ void hf_status_free(struct hf_status *status);
  * how long that has lasted (0: unknown). */
 bool hf_status_is_outage(const struct hf_status *status);
 uint64_t hf_status_outage_ms(const struct hf_status *status);
+json_t *hf_json_of_status(const struct hf_status *status);
 /* Prints tables (status_view.c). Long lists are summed up, unless `shows_all`. */
 void hf_status_show(FILE *out, const struct hf_status *status, bool shows_all);
 

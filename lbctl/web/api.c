@@ -27,7 +27,7 @@
 static const struct hf_command page_commands[] = {
 	{ .name = "totals",
 	  .api_parameters = "",
-	  .summary = "Services, backends and BGP sessions, with sums over all nodes",
+	  .summary = "The status, with services, backends, BGP sessions and decisions in force",
 	  .run = hf_totals_print },
 	{ .name = "past",
 	  .api_parameters = "",

@@ -10,10 +10,12 @@ HF_EMBED(hf_web_api, "web/api.js");
 HF_EMBED(hf_web_clients, "web/clients.js");
 HF_EMBED(hf_web_dom, "web/dom.js");
 HF_EMBED(hf_web_drops, "web/drops.js");
-HF_EMBED(hf_web_overrides, "web/overrides.js");
+HF_EMBED(hf_web_changes, "web/changes.js");
 HF_EMBED(hf_web_picture, "web/picture.js");
 HF_EMBED(hf_web_rates, "web/rates.js");
-HF_EMBED(hf_web_states, "web/states.js");
+HF_EMBED(hf_web_problems, "web/problems.js");
+HF_EMBED(hf_web_table, "web/table.js");
+HF_EMBED(hf_web_view, "web/view.js");
 HF_EMBED(hf_web_tables, "web/tables.js");
 HF_EMBED(hf_web_events, "web/events.js");
 HF_EMBED(hf_web_explain, "web/explain.js");
@@ -32,10 +34,12 @@ static const struct hf_web_file files[] = {
 	{ "/clients.js", SCRIPT, hf_web_clients_begin, hf_web_clients_end },
 	{ "/dom.js", SCRIPT, hf_web_dom_begin, hf_web_dom_end },
 	{ "/drops.js", SCRIPT, hf_web_drops_begin, hf_web_drops_end },
-	{ "/overrides.js", SCRIPT, hf_web_overrides_begin, hf_web_overrides_end },
+	{ "/changes.js", SCRIPT, hf_web_changes_begin, hf_web_changes_end },
 	{ "/picture.js", SCRIPT, hf_web_picture_begin, hf_web_picture_end },
 	{ "/rates.js", SCRIPT, hf_web_rates_begin, hf_web_rates_end },
-	{ "/states.js", SCRIPT, hf_web_states_begin, hf_web_states_end },
+	{ "/problems.js", SCRIPT, hf_web_problems_begin, hf_web_problems_end },
+	{ "/table.js", SCRIPT, hf_web_table_begin, hf_web_table_end },
+	{ "/view.js", SCRIPT, hf_web_view_begin, hf_web_view_end },
 	{ "/tables.js", SCRIPT, hf_web_tables_begin, hf_web_tables_end },
 	{ "/events.js", SCRIPT, hf_web_events_begin, hf_web_events_end },
 	{ "/explain.js", SCRIPT, hf_web_explain_begin, hf_web_explain_end },

@@ -185,6 +185,7 @@ static void fill_penalty(const struct hf_backend_answers_deps *deps,
 	struct hf_cause cause;
 
 	to->penalty_undone = penalties.was_undone;
+	to->port_closed = penalties.has_closed_port;
 	if (!penalty)
 		return;
 	cause = hf_penalty_cause(penalty);
@@ -332,6 +333,7 @@ static void fill_backend(const struct hf_backend_answers_deps *deps,
 	if (pool->config->passive != HF_CONFIG_PASSIVE_OFF)
 		fill_passive_health(deps->flows, pool->config, id, &evidence, row);
 	fill_health_check(deps, pool->config, backend, &evidence, row);
+	to->check_suspended = to->tunnelled && id == HF_NO_BACKEND;
 	/* Penalties matter only for a backend that can serve. A removed one serves only as a
 	 * fallback, when no current backend can. */
 	if (!backend->member.is_removed || backend->is_fallback)

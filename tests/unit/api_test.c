@@ -217,6 +217,16 @@ static void clients_that_never_read_stop_nobody(void **state)
 		close(clients[i]);
 }
 
+static void add_history(struct fake_node *n)
+{
+	static Holdfast__Revision revision = HOLDFAST__REVISION__INIT;
+	static Holdfast__HistoryEntry entry = HOLDFAST__HISTORY_ENTRY__INIT, *entries = &entry;
+
+	entry.revision = &revision;
+	n->history.entries = &entries;
+	n->history.n_entries = 1;
+}
+
 static int load_api(void **state)
 {
 	(void)state;
@@ -247,6 +257,7 @@ int main(void)
 	for (int i = 0; i < 2; i++)
 		fake_node_init(&fake_nodes[i], i);
 	fake_node_add_dead(&fake_nodes[0]);
+	add_history(&fake_nodes[0]);
 	if (fake_cluster_open(INSTANCE, FAKE_ALL) < 0) {
 		perror("the sockets can't be made");
 		return 1;

@@ -17,7 +17,7 @@ export function expect(name, isSo, what) {
 
 // A new page, before it loads anything.
 export async function makePage(name, width = 1600) {
-	const page = await browser.newPage({ viewport: { width, height: 1000 } });
+	const page = await browser.newPage({ viewport: { width, height: 1000 }, ignoreHTTPSErrors: true });
 
 	page.setDefaultTimeout(120000); // the machine may be busy
 	page.on("pageerror", error => expect(name, false, `script: ${error.message}`));

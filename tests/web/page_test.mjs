@@ -1,8 +1,7 @@
 // The status page of clusters that are fine, ill, large and hostile. URL is a server of the fake
 // cluster.
 import { askAgain, checkLook, end, expect, makePage, takePicture } from "./browser.mjs";
-import { makeBlind, makeFailing, makeFine, makeFlood, makeHostile, makeIdle, makeLarge, makeSilent,
-	makeUsual } from "./clusters.mjs";
+import { makeBlind, makeFine, makeFlood, makeHostile, makeIdle, makeLarge, makeUsual, setDown } from "./clusters.mjs";
 
 const url = process.env.URL;
 const looks = [[390, "dark"], [1600, "light"]]; // layout has nothing to do with colours
@@ -23,26 +22,22 @@ const drops = [
 let shown; // the cluster that answers in place of the server's
 let look = 0;
 let clientRequests = 0;
-const changes = {
-	status: json => [...json.nodes, ...json.pools].forEach(vary),
-	totals(json) {
-		json.at_ms += 2000 * ++look;
-		for (const entry of [...json.services, ...json.backends, ...json.drops])
-			entry.packets *= look;
-		for (const entry of [...json.services, ...json.backends])
-			entry.new_flows = 5 * look;
-	},
-	overrides: () => null,
-};
+
+function nextTotals() {
+	const totals = structuredClone(shown);
+
+	[...totals.status.nodes, ...totals.status.pools].forEach(vary);
+	totals.at_ms += 2000 * ++look;
+	for (const entry of [...totals.services, ...totals.backends, ...totals.drops])
+		entry.packets *= look;
+	for (const entry of [...totals.services, ...totals.backends])
+		entry.new_flows = 5 * look;
+	return totals;
+}
 
 async function answer(page) {
-	for (const [view, change] of Object.entries(changes))
-		await page.route(`**/api/v1/${view}?*`, route => {
-			const json = structuredClone(shown[view]);
-
-			change(json);
-			return route.fulfill({ json });
-		});
+	await page.route("**/api/v1/totals?*", route => route.fulfill({ json: nextTotals() }));
+	await page.route("**/api/v1/history?*", route => shown.history ? route.fulfill({ json: shown.history }) : route.continue());
 	await page.route("**/api/v1/past?*", route => shown.past ? route.fulfill({ json: shown.past }) : route.continue());
 	await page.route("**/api/v1/drops?*", route => route.fulfill({ contentType: "text/event-stream",
 		body: drops.map(drop => `data: ${JSON.stringify(drop)}\n\n`).join("") }));
@@ -65,7 +60,7 @@ function readBackend(page) {
 		document.querySelector(selector).innerText.replace(/\s+/g, " ")));
 }
 
-const titlesOf = (page, table) => page.locator(`#${table} th`).allTextContents();
+const titlesOf = (page, table) => page.locator(`#${table} th:visible`).allTextContents();
 const namesIn = (page, table) => page.locator(`#${table} tbody td:first-child`).allTextContents();
 const boxOf = (page, selector) => page.locator(selector).first().boundingBox();
 
@@ -81,9 +76,9 @@ async function checkColumns(page) {
 	shown.status.nodes[0].drops_per_second = 0;
 	await askAgain(page, 1);
 	expect("idle", (await titlesOf(page, "nodes")).includes("drops/s"), "the column of drops flickers");
-	shown.totals.backends[0].balance = { metric: "cpu", has_load: true, load: 79, factor_percent: 43, text: "even" };
+	shown.backends[0].balance = { metric: "cpu", has_load: true, load: 79, factor_percent: 43, text: "even" };
 	await askAgain(page, 1);
-	for (const title of ["load", "factor", "balance"])
+	for (const title of ["load", "factor"])
 		expect("idle", (await titlesOf(page, "backends")).includes(title), `balance brings no column "${title}"`);
 }
 
@@ -103,15 +98,25 @@ async function checkSteadiness(page) {
 async function checkLayouts(page) {
 	const bottomOf = async selector => boxOf(page, selector).then(box => Math.round(box.y + box.height));
 
-	await page.setViewportSize({ width: 1440, height: 1000 });
-	expect("usual", await bottomOf(".columns > :first-child > :last-child") ===
-		await bottomOf(".columns > :last-child > :last-child"), "one column ends in a hole");
+	await page.setViewportSize({ width: 1280, height: 800 });
+	await page.evaluate(() => window.scrollTo(0, 0));
+	for (const id of ["problems", "services", "decisions", "changes"])
+		expect("usual", await bottomOf(`#${id}`) <= 800, `the first screen lacks the ${id}`);
+	await page.locator("#changes li", { hasText: /apply by bob.*web6\] added/ }).waitFor();
+	await page.locator("#decisions li", { hasText: /web6: weight 50 by alice: slow disk.*another 45 min/ }).waitFor();
+	const code = await page.locator("#problems code").allInnerTexts();
+
+	expect("usual", code.join("|") === "lbctl bgp|lbhost --doctor", `set as code: ${code}`);
+	expect("usual", await page.locator("#connections b").innerText() === "7.5", "new connections in the heading");
+	await checkAllLooks(page, "usual");
+	expect("usual", await bottomOf("#rates") === await bottomOf("#drops"), "one column ends in a hole");
 	expect("usual", !await page.locator("#nodes input").isVisible(), "four nodes have a filter");
 	await page.setViewportSize({ width: 1024, height: 1000 });
 	expect("usual", await page.locator(".scroll").evaluateAll(all => all.every(e => e.scrollWidth <= e.clientWidth)),
 		"a table does not fit into 1,024 pixels");
 	await page.setViewportSize({ width: 390, height: 1000 });
-	expect("usual", (await boxOf(page, "#nodes td[data-title]")).x === (await boxOf(page, "#nodes td")).x,
+	expect("usual", await bottomOf("#services tbody tr") < 1000, "a phone's first screen has no service");
+	expect("usual", (await boxOf(page, "#nodes td[data-title=version]")).x === (await boxOf(page, "#nodes td")).x,
 		"on a phone, a row's figures do not begin a line");
 	expect("usual", (await boxOf(page, "[data-key='node lb1']")).y === (await boxOf(page, "[data-key='node lb2']")).y,
 		"on a phone, each node takes a line of the picture");
@@ -133,10 +138,10 @@ async function checkEvents(page) {
 
 	expect("usual", sources.join("|") === "lb4 lbnode|lb2 lbnode|lb1, lb2, lb3 lbnode",
 		`events are merged as ${sources.join("|")}`);
-	await page.getByLabel("only warnings and errors").check();
-	expect("usual", await rows.count() === await page.locator("#events li.doubtful").count(),
+	await page.getByLabel("only changes, warnings and errors").check();
+	expect("usual", await rows.count() === await page.locator("#events li:is(.doubtful, .planned)").count(),
 		"notices are shown among the warnings");
-	await page.getByLabel("only warnings and errors").uncheck();
+	await page.getByLabel("only changes, warnings and errors").uncheck();
 }
 
 // By keyboard, while the table is drawn again, and then by a tap on a phone.
@@ -144,7 +149,7 @@ async function checkServiceLinks(page) {
 	const backends = async () => `${await namesIn(page, "backends")}`;
 
 	await page.getByRole("link", { name: "203.0.113.12:53" }).focus();
-	shown.totals.services[2].packets *= 2;
+	shown.services[2].condition = { name: "outage", grade: "bad", reason: "its row moves" };
 	await askAgain(page, 1);
 	await page.keyboard.press("Enter");
 	expect("usual", await backends() === "dns/dns1,dns/dns2", `dns has ${await backends()}`);
@@ -161,7 +166,94 @@ async function checkServiceLinks(page) {
 		`mail has ${await backends()}`);
 	expect("usual", y >= 0 && y < 100, `a phone shows the backends at ${y}`);
 	await takePicture(page, "pool-390");
-	await page.getByRole("button", { name: "Show all pools" }).click();
+	await page.getByRole("link", { name: "Show all pools" }).click();
+}
+
+// By each column of each table, in both directions.
+async function checkSorting(page) {
+	const figureOf = text => parseFloat(text) * (text.endsWith("k") ? 1000 : 1);
+
+	await page.setViewportSize({ width: 1600, height: 1000 });
+	for (const table of ["services", "backends", "nodes"])
+		for (const title of (await titlesOf(page, table)).filter(title => title !== "state"))
+			for (const _ of ["first", "second"]) {
+				const head = page.locator(`#${table} th`, { has: page.getByText(title, { exact: true }) });
+
+				await head.locator("button").click();
+				const sign = { ascending: 1, descending: -1 }[await head.getAttribute("aria-sort")];
+				const isNumber = await head.getAttribute("class") === "number";
+				const cells = (await page.locator(`#${table} td[data-title="${title}"]`).allTextContents()).filter(Boolean);
+				const compare = (a, b) => isNumber ? figureOf(a) - figureOf(b) : a.localeCompare(b, "en", { numeric: true });
+
+				expect("sorting", sign && cells.every((cell, i) => !i || sign * compare(cells[i - 1], cell) <= 0),
+					`${table} by ${title} (${sign}): ${cells}`);
+			}
+}
+
+// Another tab with the same address shows the same.
+async function checkAddress(page) {
+	const read = async () => JSON.stringify([await namesIn(page, "backends"), await namesIn(page, "nodes"),
+		await page.locator("#rates select").inputValue(), await page.locator("#rates input").inputValue()]);
+
+	await page.locator("#rates input").fill("mail");
+	await page.locator("#backends th", { hasText: "flows" }).locator("button").dblclick();
+	await page.getByRole("link", { name: "203.0.113.11:25/tcp" }).click();
+	const before = await read(), address = page.url();
+
+	await page.goBack();
+	expect("address", (await namesIn(page, "backends")).length === 11, "going back keeps the pool");
+	await page.goto("about:blank");
+	await page.goto(address);
+	await page.waitForSelector("tbody tr");
+	await askAgain(page, 2);
+	expect("address", await read() === before && before.includes('["mail/mail3","mail/mail2","mail/mail1"]'),
+		`${address} shows ${await read()}, not ${before}`);
+	for (const id of ["backends", "clients"]) {
+		await page.goto("about:blank");
+		await page.goto(`${url}?backends.sort=nonsense&rates=nonsense#${id}`);
+		await page.waitForSelector("tbody tr");
+		await askAgain(page, 2);
+		const { y } = await boxOf(page, `#${id}`);
+
+		expect("address", Math.abs(y) < 30, `#${id} lands ${y} pixels from its section`);
+	}
+}
+
+// The selected row changes its place and its state, and the table gets further columns.
+async function checkSelection(page) {
+	const address = page.locator("#backends [data-key='web/web5'] [data-title=address]");
+	const selected = () => page.evaluate(() => String(getSelection()));
+
+	await address.dblclick({ position: { x: 15, y: 12 } });
+	const text = await selected();
+
+	shown.backends.filter(b => b.pool === "web").forEach(setDown);
+	shown.backends[4].unanswered = 7;
+	await askAgain(page, 1);
+	expect("selection", text.startsWith("192") && await selected() === text, `"${text}" has become "${await selected()}"`);
+	expect("selection", await page.locator("#backends .mark.bad").count() === 6, "a selection freezes its table");
+	expect("selection", await page.locator("#backends table").evaluate(table => {
+		const titles = row => [...row.cells].filter(cell => !cell.hidden).map(cell => cell.dataset.title ?? cell.textContent);
+
+		return [...table.rows].every(row => `${titles(row)}` === `${titles(table.rows[0])}`);
+	}), "figures stand under the wrong headers");
+	await page.locator("#problems code").last().click();
+	shown.status.problems.reverse();
+	await askAgain(page, 1);
+	expect("selection", await selected() === "lbhost --doctor", `a remedy has become "${await selected()}"`);
+}
+
+async function checkBackground(page) {
+	const setHidden = hidden => page.evaluate(value => {
+		Object.defineProperty(document, "hidden", { value, configurable: true });
+		document.dispatchEvent(new Event("visibilitychange"));
+	}, hidden);
+
+	await setHidden(true);
+	shown.status.condition = { name: "outage", grade: "bad" };
+	await askAgain(page, 1);
+	expect("background", await page.title() === "outage: lab", `the title is "${await page.title()}"`);
+	await setHidden(false);
 }
 
 // The server itself answers at first. One of its nodes is dead.
@@ -170,8 +262,7 @@ async function checkClients(page) {
 	const answered = page.waitForResponse("**/api/v1/clients?*");
 
 	expect("clients", !clientRequests, "the nodes count although nobody has asked");
-	await section.locator("[name=kind]").selectOption("a backend");
-	await section.getByLabel("named").fill("web/be1");
+	await section.locator("[name=of]").fill(" 192.0.2.101 ");
 	await page.keyboard.press("Enter");
 	const answer = await (await answered).json();
 
@@ -181,7 +272,10 @@ async function checkClients(page) {
 	await section.getByText("c: the node is dead").waitFor();
 	await page.route("**/api/v1/clients?*",
 		route => route.fulfill({ json: makeFlood(answer) }));
-	await section.locator("tr", { hasText: /2001:db8.*~1500.*7 %/ }).waitFor();
+	await section.locator("tr", { hasText: /2001:db8.*~1500.*7\.0 %/ }).waitFor();
+	await section.getByRole("button", { name: "client" }).dblclick();
+	expect("clients", (await namesIn(page, "clients")).join(" ").match(/^2001:\S+ 192\S+ all$/),
+		`clients are sorted as ${await namesIn(page, "clients")}`);
 	await checkAllLooks(page, "clients");
 	await page.evaluate(() => window.scrollTo(0, 0));
 	await section.getByText("Paused").waitFor();
@@ -194,9 +288,12 @@ async function checkClients(page) {
 	await askAgain(page, 2);
 	expect("clients", clientRequests === before, "the nodes count after Stop");
 	await page.unroute("**/api/v1/clients?*");
-	await section.getByLabel("named").fill("nobody");
+	await section.locator("[name=of]").fill("nobody");
 	await page.keyboard.press("Enter");
-	await section.getByText("there is no backend nobody").waitFor();
+	await section.getByText("there is no service, pool or backend nobody").waitFor();
+	await section.locator("[name=of]").fill("203.0.113.10:80 tcp");
+	await page.keyboard.press("Enter");
+	await section.locator("tr", { hasText: "192.0.2.7" }).waitFor();
 }
 
 const checks = {
@@ -216,75 +313,63 @@ const checks = {
 
 		expect("outage", state === "outage" && await page.title() === "outage: fake", `it is headed "${state}"`);
 		expect("outage", pool.startsWith("web outage") && pool.includes("be1 down"), `the picture says: ${pool}`);
-		expect("outage", /^web\/be1 down refused 70 s 24 0\/100 /.test(backend), `the table says: ${backend}`);
+		expect("outage", /^web\/be1 192\.0\.2\.101 down refused.* 70 s 24 0\/100 /.test(backend), `the table says: ${backend}`);
 		await page.locator("#problems").getByText("the node is dead").waitFor();
-		await page.locator("#overrides").getByText("node a drained by bob: new kernel").waitFor();
+		await page.locator("#decisions").getByText("web/be2: drain by alice: new disk").waitFor();
 		await page.locator("#drops ul").getByText("tunnels to a VIP").first().waitFor();
 		await page.getByRole("button", { name: "Show each" }).click();
 		await page.locator("#drops li").getByText("[2001:db8::7]:4242 → [2001:db8:a::1]:80 tcp FS").waitFor();
 		await page.locator("#drops li").getByText("another lbctl trace has begun").waitFor();
 		await page.getByText("It has ended").waitFor();
-		await page.getByLabel("Client").focus();
-		await page.keyboard.type("192.0.2.7:4242");
+		await page.locator("[name=client]").focus();
+		await page.keyboard.type("192.0.2.7");
 		await page.keyboard.press("Tab");
-		await page.keyboard.type("203.0.113.10:80");
+		await page.keyboard.type(await page.locator("#services td").first().innerText());
 		await page.keyboard.press("Enter");
 		await page.locator(".paths li").getByText("second chance").first().waitFor();
-		await page.locator(".paths li").getByText("web/be1").first().waitFor();
+		await page.locator(".paths .hop.bad", { hasText: "web/be1 down" }).first().waitFor();
+		expect("outage", !await page.locator(".paths .good").count(), "the path to a dead backend is green");
 		await takePicture(page, "explain");
-		await page.getByLabel("Client").fill("nonsense");
-		await page.keyboard.press("Enter");
-		await page.getByText("client and VIP as ADDRESS:PORT").waitFor();
+		for (const [client, error] of [["nonsense", "is not a client"], ["2001:db8::7", "has an IPv6 address"]]) {
+			await page.locator("[name=client]").fill(client);
+			await page.keyboard.press("Enter");
+			await page.locator(".paths").getByText(error).waitFor();
+		}
 	},
 
-	async failing(page) {
-		const [state, pool, backend] = await readBackend(page);
-
-		expect("failing", state === "degraded", `it is headed "${state}"`);
-		expect("failing", pool.startsWith("web 1/2 usable") && pool.includes("be1 failing"),
-			`the picture says: ${pool}`);
-		expect("failing", backend.startsWith("web/be1 failing pool web: backend be1 does not answer"),
-			`the table says: ${backend}`);
-		expect("failing", /^b\sfailing/.test(await page.locator("#nodes tbody tr").first().innerText()),
-			"a node that loses packets passes for well");
-		await page.locator("#problems").getByText(/since .*\d\d:\d\d/).waitFor();
-		const code = await page.locator("#problems code").allInnerTexts();
-
-		expect("failing", code.join("|") === "lbhost --doctor|lbctl reload", `set as code: ${code}`);
-		expect("failing", await page.locator("#connections b").innerText() === "2.5", "new connections in the heading");
-		for (const table of ["services", "backends"])
-			expect("failing", await page.locator(`#${table} [data-title='new connections/s']`).first().innerText() === "2.5",
-				`new connections of ${table}`);
-		await page.locator("#rates select").selectOption("new connections by backend");
-		await page.locator("#rates .legend li", { hasText: /web\/be1\s*2\.5/ }).waitFor();
-		await page.locator("#rates select").selectOption("packets by node");
-		await page.setViewportSize({ width: 390, height: 1000 });
-		const [problems, backends, picture, rates] = await Promise.all(["problems", "backends", "picture", "rates"]
-			.map(async id => (await page.locator(`#${id}`).boundingBox()).y));
-
-		expect("failing", problems < backends && backends < picture && backends < rates,
-			"a phone does not show backends between problems and charts");
-		const why = await page.locator("#backends td.why").first().boundingBox();
-
-		expect("failing", why.x >= 0 && why.x + why.width <= 390, "a phone does not show the reason");
+	async blind(page) {
+		expect("blind", !await page.locator("main .good").count(), "something is green although no daemon answers");
+		await page.locator("#services h2", { hasText: "unknown" }).waitFor();
+		await page.locator("#decisions", { hasText: "Unknown" }).waitFor();
 	},
 
-	async silent(page) {
-		const states = (await page.locator("#services tbody .mark").allInnerTexts()).join(" ");
-
-		expect("silent", states === "outage outage outage doubtful normal", `the services are: ${states}`);
-		expect("silent", /^mail\/be1\sfailing\sits firewall/.test(await page.locator("#backends tbody tr").first().innerText()),
-			"a backend of a pool that fails passes for well");
-		await page.locator("#problems").getByText("256 backends. Larger: web.").waitFor();
-	},
-
-	// A server that hangs must not leave an old state standing as the present one.
+	// A server that hangs, is gone, or wants a token again must not leave an old state standing as the present one.
 	async fine(page) {
-		await page.route("**/api/v1/status?*", route => route.abort());
-		await page.clock.runFor(60000);
-		await page.getByText("The data below is that old").waitFor();
-		expect("fine", await page.title() === "no answer: fake", "the title still tells an old state");
-		await takePicture(page, "silence");
+		const faults = { "still open": () => null, "has stopped": route => route.abort(),
+			"wants a token": route => route.fulfill({ status: 401, json: {} }) };
+
+		for (const [words, fault] of Object.entries(faults)) {
+			const held = [];
+			const isAsked = new Promise(resolve => page.route("**/api/v1/totals?*", route => {
+				held.push(route);
+				resolve(fault(route));
+			}, { times: 1 }));
+
+			await page.clock.runFor(2000);
+			await isAsked;
+			if (words !== "has stopped")
+				await page.clock.runFor(7500);
+			await page.locator("#silence", { hasText: words }).waitFor();
+			expect("fine", await page.title() === "no answer: fake", "the title still tells an old state");
+			await takePicture(page, "silence");
+			if (words === "still open")
+				await held[0].fulfill({ json: nextTotals() });
+			if (words === "wants a token") {
+				await page.locator("#token input").fill("secret");
+				await page.keyboard.press("Enter");
+			}
+			await page.locator("#silence").waitFor({ state: "hidden" });
+		}
 	},
 
 	async large(page) {
@@ -294,27 +379,30 @@ const checks = {
 			.find(m => m.name === "TaskDuration").value;
 
 		await page.locator("#problems").getByText("lb41").first().waitFor(); // though many backends are down
+		await page.locator("#problems").getByText("256 backends. Larger: pool2.").waitFor();
 		await session.send("Performance.enable", { timeDomain: "threadTicks" });
 		const before = await measure();
 
 		expect("large", await page.locator("#vips-on-nodes tbody tr").first().innerText() ===
-			"203.0.113.6\ton few nodes\t1/3\tlb6\tlb6, lb2, lb3", "the VIP on few nodes comes first");
+			"203.0.113.6\t1/3\tlb6\tlb6, lb2, lb3", "the VIP on few nodes comes first");
 		await page.locator("#backends input").fill("be99");
 		expect("large", await rows.count() === 11, "the filter of backends");
 		await page.locator("#backends input").fill("");
-		await page.locator("#backends button").click();
+		await page.locator("#backends > button").click();
 		expect("large", await rows.count() === 1000, "all backends are shown");
 		await askAgain(page, 1);
 		const seconds = await measure() - before;
 
 		console.log(`1,000 backends are drawn in ${seconds.toFixed(2)} s of processor time`);
 		expect("large", seconds < 2, "that is too slow");
+		await page.locator("#backends > button").click();
 	},
 };
 
-const real = { status: await ask("status"), totals: await ask("totals"), overrides: await ask("overrides") };
-const clusters = { outage: real, failing: makeFailing(real), large: makeLarge(real), blind: makeBlind(real), hostile: makeHostile(real),
-	silent: makeSilent(real), idle: makeIdle(real), fine: makeFine(real) };
+await ask("status"); // the fake nodes have dropped packets from then on
+const real = await ask("totals");
+const clusters = { outage: real, large: makeLarge(real), blind: makeBlind(real), hostile: makeHostile(real),
+	idle: makeIdle(real), fine: makeFine(real) };
 const page = await makePage("page");
 
 async function open(cluster) {
@@ -330,8 +418,12 @@ await open(makeUsual(real));
 await askAgain(page, 3);
 await checkPast(page);
 await checkEvents(page);
-await checkServiceLinks(page);
 await checkLayouts(page);
+await checkServiceLinks(page);
+await checkSorting(page);
+await checkAddress(page);
+await checkSelection(page);
+await checkBackground(page);
 await checkClients(page);
 // One page for all, since a new one costs more than all that is done with it.
 await open(real);

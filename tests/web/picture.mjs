@@ -1,5 +1,5 @@
 // Watches the demo's cluster at URL while two shell commands drain web/be1 and kill web/be2. Then it
-// takes a picture of the page, without the tables.
+// takes a picture of the page, down to the chart.
 import { execSync } from "node:child_process";
 import { end, makePage, takePicture } from "./browser.mjs";
 
@@ -24,9 +24,10 @@ await watchUntil(55);
 execSync(kill);
 await watchUntil(90);
 await page.locator("#problems", { hasText: "be2 is down" }).waitFor();
-await page.locator("#overrides", { hasText: "web/be1 drained" }).waitFor();
+await page.locator("#decisions", { hasText: "web/be1: drain" }).waitFor();
 
-const top = await page.locator(".columns").boundingBox();
+await page.evaluate(() => window.scrollTo(0, 0));
+const top = await page.locator(".columns").last().boundingBox();
 
 await page.setViewportSize({ width, height: Math.floor(top.y + top.height) });
 await takePicture(page, "demo");

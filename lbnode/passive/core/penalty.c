@@ -475,6 +475,7 @@ struct hf_penalty_summary hf_penalties_summarise(const struct hf_penalties *pena
 	const uint32_t count = hf_penalties_find(penalties, s->member->key, &first);
 
 	for (const struct hf_penalty *p = first; p < first + count; p++) {
+		sum.has_closed_port |= p->finding.is_port_closed && hf_penalty_is_active(p);
 		if (p->finding.is_port_closed ? !hf_backend_is_up(s->member) : !is_eligible(s))
 			continue;
 		sum.was_undone |= p->state == HF_PENALTY_UNDONE;

@@ -126,6 +126,7 @@ struct hf_penalty_summary {
 	bool is_down;			  /* the penalties cover all services of the pool */
 	/* A port is closed, but its clients can't go elsewhere. */
 	bool keeps_clients;
+	bool has_closed_port; /* also if that does not count, since the member is not up */
 	/* One of the penalties is UNDONE. */
 	bool was_undone;
 	uint32_t weight; /* the member's remaining weight */
