@@ -57,9 +57,14 @@ function listRemarks({ clients, total, sort, sampled, complete, nodes }) {
 	].filter(Boolean).map(text => make("p", { class: "faint" }, prose(text)));
 }
 
+function drawTable() {
+	if (answer)
+		table.show([...answer.clients, answer.total]);
+}
+
 function showAnswer(latest) {
 	answer = latest;
-	table.show([...answer.clients, answer.total]);
+	drawTable();
 	replace(remarks, listRemarks(answer));
 	result.hidden = false;
 }
@@ -128,4 +133,5 @@ export function openClients() {
 		choose({ count: run ? "" : "1" }, "clients");
 	};
 	onChoice(update);
+	onChoice(drawTable);
 }

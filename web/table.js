@@ -1,6 +1,7 @@
 // A table that can be sorted by each column, and filtered. Its choices are ID, ID.sort and ID.all.
+// Its owner calls show() again after a choice.
 import { make, makeFilter, replace } from "./dom.js";
-import { bind, choice, choose, onChoice } from "./view.js";
+import { bind, choice, choose } from "./view.js";
 
 const few = 12; // rows, unless all are asked for
 const blank = /^(|\?|0|0\/0)$/; // a cell that says nothing
@@ -22,7 +23,6 @@ function compare(a, b, direction = 1) {
 // otherwise, `isNumber`, and `isKept` if it stays while it is blank. The first one names the row.
 export class Table {
 	#filledAt = new Map(); // by column: when it last had something to say
-	#rows = [];
 
 	// `order` is the default for ID.sort: a column's title, after "-" for descending. `textOf` gives
 	// a row's text for the filter. A table without it has no filter, and shows all its rows.
@@ -31,9 +31,9 @@ export class Table {
 		this.filter = make("input", { type: "search", name: id, placeholder: "any", autocomplete: "off" });
 		this.head = make("tr");
 		this.body = make("tbody");
-		this.none = make("p", { class: "faint" }, "None has this name.");
-		this.more = make("button", { type: "button" });
-		root.append(make("label", { class: "filter" }, "named ", this.filter),
+		this.none = make("p", { class: "faint", hidden: true }, "None has this name.");
+		this.more = make("button", { type: "button", hidden: true });
+		root.append(make("label", { hidden: true }, "named ", this.filter),
 			make("div", { class: "scroll", tabindex: 0, role: "group", "aria-labelledby": `${id}-title` },
 				make("table", null, make("thead", null, this.head), this.body), this.none),
 			this.more);
@@ -41,7 +41,6 @@ export class Table {
 			choose({ [`${id}.sort`]: target.closest("th").firstChild.value }, id);
 		this.more.onclick = () => choose({ [`${id}.all`]: choice(`${id}.all`) ? "" : "1" }, id);
 		bind([this.filter], id);
-		onChoice(() => this.show(this.#rows));
 	}
 
 	#sorting() {
@@ -101,7 +100,6 @@ export class Table {
 		const rows = this.#sort(filter ? all.filter(row => matches(this.textOf(row))) : all);
 		const isWhole = !this.textOf || choice(`${this.id}.all`);
 
-		this.#rows = all;
 		this.#draw(isWhole ? rows : rows.slice(0, few));
 		this.filter.parentElement.hidden = !this.textOf ||
 			(all.length <= few && !filter && this.filter !== document.activeElement);
