@@ -11,6 +11,16 @@
 #define WORDS_MAX 4
 #define SPACES	  " \t\r\n\xc2\xa0" /* and the bytes of a no-break space */
 
+/* Whether a slash lacks a word on one side, as from a script's empty variable. To pass over that
+ * would widen the name. */
+static bool has_stray_slash(const char *text)
+{
+	for (const char *at = text; (at = strchr(at, '/')); at++)
+		if (at == text || strchr(SPACES "/", at[-1]) || strchr(SPACES "/", at[1]))
+			return true;
+	return false;
+}
+
 /* Returns how much of the text is an address or prefix without brackets. */
 static size_t measure_vips(const char *text)
 {
@@ -54,7 +64,7 @@ bool hf_service_name_parse(const char *text, struct hf_service_name *name)
 	size_t length;
 
 	*name = (struct hf_service_name){ .has_ports = false };
-	if (strlen(text) >= TEXT_SIZE)
+	if (strlen(text) >= TEXT_SIZE || has_stray_slash(text))
 		return false;
 	text += strspn(text, SPACES);
 	has_brackets = text[0] == '[' && strchr(text, ']');
@@ -67,7 +77,8 @@ bool hf_service_name_parse(const char *text, struct hf_service_name *name)
 
 		length = strcspn(text, SPACES ":/");
 		if (!strchr(SPACES ":/", separator) ||
-		    (length && !parse_word(HF_FORMAT("%.*s", (int)length, text), separator, name)))
+		    ((length || separator == ':') &&
+		     !parse_word(HF_FORMAT("%.*s", (int)length, text), separator, name)))
 			return false;
 	}
 	return true;
@@ -94,10 +105,10 @@ struct hf_backend_name hf_backend_name_parse(const char *text)
 	const char *words[WORDS_MAX + 1], *pool = "", *backend = text;
 	char copy[TEXT_SIZE], *rest = copy;
 	size_t count = 0;
-	uint16_t port;
 
 	snprintf(copy, sizeof(copy), "%s", text);
-	while (count <= WORDS_MAX && (words[count] = strtok_r(rest, SPACES "/", &rest)))
+	while (!has_stray_slash(text) && count <= WORDS_MAX &&
+	       (words[count] = strtok_r(rest, SPACES "/", &rest)))
 		count++;
 	if (count > 1 && words[count - 1][0] == '(')
 		count--;
@@ -112,7 +123,7 @@ struct hf_backend_name hf_backend_name_parse(const char *text)
 	}
 	snprintf(name.pool, sizeof(name.pool), "%s", pool);
 	snprintf(name.backend, sizeof(name.backend), "%s", backend);
-	if (hf_endpoint_parse(backend, &name.address, &port) < 0)
+	if (hf_address_parse(backend, &name.address) < 0)
 		name.address.family = 0;
 	return name;
 }

@@ -70,6 +70,9 @@ static void other_texts_name_no_service(void **state)
 		"[192.0.2.1",
 		"[2001:db8::1]80",
 		"192.0.2.1 and more",
+		"192.0.2.1:",
+		"192.0.2.1/",
+		"192.0.2.1:/tcp",
 	};
 	struct hf_service_name name;
 
@@ -99,10 +102,11 @@ static void printed_backends_name_themselves(void **state)
 		"web/be1 (192.0.2.21)",
 		"192.0.2.21",
 		"web/192.0.2.21",
-		"192.0.2.21:6080",
+
 	};
 	static const char *const others[] = {
-		"", "web", "be10", "dns/be1", "be1 of pool dns", "web/be1 web/be2", "192.0.2.2"
+		"",	"web",	 "be10", "dns/be1",	    "be1 of pool dns", "web/be1 web/be2",
+		"/be1", " /be1", "be1/", "192.0.2.21:8080", "192.0.2.2"
 	};
 
 	(void)state;
