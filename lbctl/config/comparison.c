@@ -88,30 +88,37 @@ void hf_comparison_destroy(struct hf_comparison *c)
 	free(c->runs);
 }
 
+struct usage {
+	uint64_t flows, clients;
+};
+
+static struct usage sum_usage(const struct hf_comparison *c, const char *pool, const char *backend)
+{
+	struct usage sum = { 0 };
+
+	HF_EACH_NODE (n, c->cluster)
+		HF_EACH (b, n->backends, backends) {
+			if (strcmp(b->pool, pool) != 0 ||
+			    (backend && strcmp(b->name, backend) != 0))
+				continue;
+			sum.flows += b->pins;
+			sum.clients += b->clients;
+		}
+	return sum;
+}
+
 uint64_t hf_count_flows(const struct hf_comparison *c, const char *pool, const char *backend)
 {
 	const bool is_complete =
 		!c->cluster->only_node[0] && hf_cluster_all_answered(c->cluster, HF_PART_BACKENDS);
-	uint64_t sum = 0;
+	const uint64_t flows = sum_usage(c, pool, backend).flows;
 
-	HF_EACH_NODE (n, c->cluster)
-		HF_EACH (b, n->backends, backends)
-			if (strcmp(b->pool, pool) == 0 &&
-			    (!backend || strcmp(b->name, backend) == 0))
-				sum += b->pins;
-	return sum || is_complete ? sum : HF_FLOWS_UNKNOWN;
+	return flows || is_complete ? flows : HF_FLOWS_UNKNOWN;
 }
 
 uint64_t hf_count_clients(const struct hf_comparison *c, const char *pool, const char *backend)
 {
-	uint64_t sum = 0;
-
-	HF_EACH_NODE (n, c->cluster)
-		HF_EACH (b, n->backends, backends)
-			if (strcmp(b->pool, pool) == 0 &&
-			    (!backend || strcmp(b->name, backend) == 0))
-				sum += b->clients;
-	return sum;
+	return sum_usage(c, pool, backend).clients;
 }
 
 const struct hf_config_pool *hf_pool_by_name(const struct hf_config *config, const char *name)
