@@ -8,12 +8,24 @@
 #include "lbctl/changes/targets.h"
 #include "lib/base/log.h"
 
+/* One node is enough, so a node that hangs delays nothing. But if none has answered, all may only
+ * have been busy, and get the longer timeout. */
+static struct hf_cluster *gather_with_decider(const struct hf_context *c, unsigned int parts)
+{
+	struct hf_cluster *cluster = hf_gather(c->instance, parts, NULL);
+
+	if (hf_find_decider(cluster))
+		return cluster;
+	hf_cluster_free(cluster);
+	return hf_gather_for_change(c->instance, parts, NULL);
+}
+
 /* An address may stand for several targets. None changes unless all can. */
 static int set_overrides(const struct hf_context *c, const char *name,
 			 struct hf_override_command command)
 {
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
-	HF_SCOPED_CLUSTER *cluster = hf_gather(c->instance, HF_PART_FACTS, NULL);
+	HF_SCOPED_CLUSTER *cluster = gather_with_decider(c, HF_PART_FACTS);
 	const bool is_guarded = !command.weight && strcmp(command.action, "activate") != 0;
 	int status = HF_EXIT_OK;
 
@@ -71,8 +83,7 @@ static int end_overrides(const struct hf_context *c, const char *name, const cha
 {
 	const struct hf_override_command command = { action, .is_end = true };
 	HF_SCOPED_TARGETS targets = hf_targets_resolve(c->instance, name);
-	HF_SCOPED_CLUSTER *cluster =
-		hf_gather(c->instance, HF_PART_FACTS | HF_PART_OVERRIDES, NULL);
+	HF_SCOPED_CLUSTER *cluster = gather_with_decider(c, HF_PART_FACTS | HF_PART_OVERRIDES);
 	const struct hf_node *decider = hf_find_decider(cluster);
 	int status = HF_EXIT_OK;
 

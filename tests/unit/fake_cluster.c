@@ -3,6 +3,7 @@
 
 #include <pthread.h>
 #include <sched.h>
+#include <stdatomic.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -22,6 +23,7 @@ struct fake_node fake_nodes[2];
 const char *fake_log_text;
 uint32_t fake_log_level = 4;
 bool fake_log_is_change;
+_Atomic uint32_t fake_stall_ms;
 
 /* How often a node has said how far it is: its counters, and its backends. */
 static int looks[2], backend_looks[2];
@@ -189,6 +191,7 @@ static size_t answer_lbnode(int number, const Holdfast__ToNode *m, uint8_t *out)
 
 	switch (m->body_case) {
 	case HOLDFAST__TO_NODE__BODY_FACTS:
+		usleep(atomic_exchange(&fake_stall_ms, 0) * 1000);
 		answer.body_case = HOLDFAST__FROM_NODE__BODY_FACTS;
 		answer.facts = look_at(number);
 		break;

@@ -15,6 +15,8 @@ extern struct fake_node fake_nodes[2];
 extern const char *fake_log_text;
 extern uint32_t fake_log_level;
 extern bool fake_log_is_change;
+/* The next request for facts takes so long. */
+extern _Atomic uint32_t fake_stall_ms;
 
 enum { FAKE_SYNCD = 1, FAKE_LBNODE = 2, FAKE_LBBGP = 4, FAKE_ALL = 7 };
 

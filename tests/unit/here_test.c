@@ -116,6 +116,13 @@ static void the_drain_of_one_port_takes_out_no_other(void **state)
 		fake_node_init(&fake_nodes[i], i);
 }
 
+static void a_drain_outlasts_a_short_stall(void **state)
+{
+	(void)state;
+	fake_stall_ms = 1000;
+	must_print("here-lbnode", "drain backend web/be1", 0, "web/be1: drain");
+}
+
 static void printed_names_can_be_pasted(void **state)
 {
 	(void)state;
@@ -490,6 +497,7 @@ int main(void)
 		cmocka_unit_test(status_tells_what_there_is),
 		cmocka_unit_test(vips_are_drained_by_lbbgp_alone),
 		cmocka_unit_test(the_drain_of_one_port_takes_out_no_other),
+		cmocka_unit_test(a_drain_outlasts_a_short_stall),
 		cmocka_unit_test(printed_names_can_be_pasted),
 		cmocka_unit_test(a_problem_of_lbbgp_is_shown),
 		cmocka_unit_test(a_process_names_its_instance),
