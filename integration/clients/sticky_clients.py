@@ -10,6 +10,7 @@ keep tcp|udp ADDRESS PORT SOURCE...
 """
 
 import contextlib
+import errno
 import signal
 import socket
 import sys
@@ -30,11 +31,21 @@ def connect(kind, address, port, source):
     return s
 
 
+def receive(s):
+    """A stalled lbnode still delivers a large datagram, but its sender also gets an ICMP error."""
+    try:
+        return s.recv(100)
+    except OSError as error:
+        if error.errno != errno.EMSGSIZE:
+            raise
+    return s.recv(100)
+
+
 def who_answers(kind, address, port, source, size=10):
     """Returns None if nobody does."""
     with contextlib.suppress(OSError), connect(kind, address, port, source) as s:
         s.send(b"0" * size + b"\n")
-        return s.recv(100).decode().strip() or None
+        return receive(s).decode().strip() or None
     return None
 
 

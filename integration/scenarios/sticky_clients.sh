@@ -102,7 +102,7 @@ expect "a drain keeps active clients" have_stayed clients $LONG "${CLIENTS[@]}"
 expect "and wait counts them" says 'still has [0-9]* sticky clients' wait drained backend long/s2 --timeout 0
 on s1 lbctl undrain backend long/s2 >/dev/null
 expect "so does the undrain" have_stayed clients $LONG "${CLIENTS[@]}"
-remember idle $SHORT "${IDLE[@]}" >/dev/null
+expect "the other pool still answers" remember idle $SHORT "${IDLE[@]}"
 on s1 lbctl drain backend short/s4 >/dev/null
 expect_within 10 "after one timeout, a drain releases them" have_left s4 idle $SHORT "${IDLE[@]}"
 
