@@ -118,7 +118,10 @@ const struct bench_case bench_cases[] = {
 	{ "settled_512k", SETTLED, V4, VIP4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
 	{ "settled_4m", SETTLED, V4, VIP4, TCP, 80, 1 << 22, 0, NULL, 0, 0 },
 	{ "settled_syn_8m", SETTLED_NEW, V4, VIP4, TCP, 80, 1 << 23, 0, NULL, 0, 0 },
+	{ "udp4_hit_1k", HIT, V4, VIP4, UDP, 53, 1 << 10, 0, NULL, 0, 0 },
+	{ "udp4_hit_64k", HIT, V4, VIP4, UDP, 53, 1 << 16, 0, NULL, 0, 0 },
 	{ "udp4_hit_512k", HIT, V4, VIP4, UDP, 53, 1 << 19, 0, NULL, 0, 0 },
+	{ "udp4_hit_4m", HIT, V4, VIP4, UDP, 53, 1 << 22, 0, NULL, 0, 0 },
 	{ "sticky_hit_512k", HIT, V4, STICKY4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
 	{ "sticky_udp_hit_512k", HIT, V4, STICKY4, UDP, 53, 1 << 19, 0, NULL, 0, 0 },
 	{ "sticky_settled_512k", SETTLED, V4, STICKY4, TCP, 80, 1 << 19, 0, NULL, 0, 0 },
@@ -410,6 +413,9 @@ static int open_holdfast(struct bench *b)
 	b->harness.bpf->bss->macs[0] = hf_read_mac(b->frame.bytes); /* as on a real node */
 	if (is_settled(c))
 		harness_settle(&b->harness);
+	if (c->protocol == UDP &&
+	    hf_should_defer_pins(c->flows, (c->pools ?: 1ULL) * HF_MAGLEV_SIZE_DEFAULT, false))
+		harness_defer_pins(&b->harness);
 	if (c->kind == STRANGE)
 		join_cluster(&b->harness);
 	if (c->kind == QUOTED)

@@ -265,6 +265,7 @@ add_library(lbnode_forwarding STATIC
     forwarding/pools.c
     forwarding/table_digests.c
     forwarding/pools_apply.c
+    forwarding/pools_deferral.c
     forwarding/pools_drains.c
     forwarding/pools_homes.c
     forwarding/member_states.c

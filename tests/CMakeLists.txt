@@ -303,7 +303,7 @@ add_library(flow_world OBJECT sim/flows/backends.c sim/flows/clients.c sim/flows
             sim/flows/sticky.c sim/flows/network.c sim/flows/nodes.c sim/flows/trace.c sim/flows/verdict.c sim/flows/world.c
             sim/flows/boards.c sim/flows/conntrack.c sim/flows/excuses.c sim/flows/faults.c sim/flows/xdp.c
             ${PROJECT_SOURCE_DIR}/lbhost/lists/nat_connections.c)
-target_link_libraries(flow_world PUBLIC sim frame lbnode_flows m -Wl,--wrap=hf_now)
+target_link_libraries(flow_world PUBLIC sim frame lbnode_flows m -Wl,--wrap=hf_now,--wrap=hf_should_defer_pins)
 add_executable(sim_flows sim/flows/main.c)
 target_link_libraries(sim_flows PRIVATE flow_world)
 add_executable(sim_young sim/flows/young.c)
@@ -438,6 +438,7 @@ hf_test(packet forward verdict)
 hf_test(packet flow verdict)
 hf_test(packet recent verdict)
 hf_test(packet paths verdict seed)
+hf_test(packet deferred verdict)
 hf_test(packet icmp verdict)
 hf_test(packet vip_probe verdict)
 hf_test(packet fragment verdict)
@@ -472,7 +473,7 @@ foreach(preloaded lesser_kernel interrupter)
     target_compile_options(${preloaded} PRIVATE -fno-sanitize=all)
     target_link_options(${preloaded} PRIVATE -fno-sanitize=all)
 endforeach()
-foreach(script features detach)
+foreach(script features detach deferral)
     add_test(NAME packet.${script} COMMAND nice ${CMAKE_CURRENT_SOURCE_DIR}/packet/${script} ${PROJECT_BINARY_DIR})
     set_tests_properties(packet.${script} PROPERTIES LABELS packet TIMEOUT ${LONG_TIMEOUT})
 endforeach()
@@ -534,7 +535,7 @@ set_tests_properties(packet.fuzz packet.host_fuzz PROPERTIES LABELS packet TIMEO
 
 # The same tests again, through the programs for tc. Those that are left out are about XDP itself.
 hf_test(unit bpf/objects xdp_harness)
-foreach(name claim closed_ports cookie direct filter flow forward fragment fragment_search hostile icmp jumbo last_chance limit paths
+foreach(name claim closed_ports cookie deferred direct filter flow forward fragment fragment_search hostile icmp jumbo last_chance limit paths
              quic recent refused_claim reject second_chance services settled shared_end sticky still_breaks subflow trace vip_probe fuzz
              decapsulate host_bound host_cookie host_hot host_port host_table host_watch host_fuzz)
     if(name STREQUAL fuzz)

@@ -87,7 +87,7 @@ static int make_array(uint32_t value_size, uint32_t count, uint32_t flags)
 	return fd;
 }
 
-/* As the agent does, it makes a summary only for a pool with homes. */
+/* As the agent does, it makes a summary only for a pool with homes, or for deferred pins. */
 static void summarise(struct harness *h, uint32_t pool, const struct hf_slot *slots, uint32_t size)
 {
 	struct bpf_map *outer =
@@ -98,7 +98,7 @@ static void summarise(struct harness *h, uint32_t pool, const struct hf_slot *sl
 
 	if (bpf_map_lookup_elem(bpf_map__fd(outer), &pool, &id) == 0) {
 		fd = bpf_map_get_fd_by_id(id);
-	} else if (!slots[0].home) {
+	} else if (!slots[0].home && !h->bpf->bss->deferral.is_on) {
 		return;
 	} else {
 		fd = make_array(hf_summary_bytes(size), 1, BPF_F_MMAPABLE);
@@ -108,7 +108,10 @@ static void summarise(struct harness *h, uint32_t pool, const struct hf_slot *sl
 	MUST(summary != MAP_FAILED, "map a summary");
 	hf_summary_clear(summary, size);
 	hf_summary_set_members(summary, slots, size);
-	hf_summary_update(summary, slots, size);
+	if (slots[0].home || !h->bpf->bss->deferral.is_on)
+		hf_summary_update(summary, slots, size);
+	else
+		hf_summary_update_choices(summary, slots, size);
 	munmap(summary, hf_summary_bytes(size));
 	close(fd);
 }
@@ -427,6 +430,7 @@ static struct lb_bpf *load(uint32_t buckets, uint32_t backends)
 		empty_maps(bpf);
 		memset(bpf->bss->pool_modes, 0, sizeof(bpf->bss->pool_modes));
 		memset(&bpf->bss->pin_ranges, 0, sizeof(bpf->bss->pin_ranges));
+		memset(&bpf->bss->deferral, 0, sizeof(bpf->bss->deferral));
 		memset(bpf->bss->returning_backends.of_pool, 0,
 		       sizeof(bpf->bss->returning_backends.of_pool));
 		bpf->bss->pool_tries_until = bpf->bss->oversized_until = 0;
@@ -548,13 +552,19 @@ void harness_forgive(struct harness *h)
 	empty_ring(h->bpf->maps.questions);
 }
 
+static uint64_t as_established(uint64_t pin)
+{
+	if (hf_pin_state(pin) == HF_PIN_UDP_NEW)
+		return hf_pin_with_state(pin, HF_PIN_UDP);
+	return hf_pin_state(pin) == HF_PIN_TENTATIVE ? hf_pin_with_state(pin, HF_PIN_ESTABLISHED)
+						     : pin;
+}
+
 void harness_establish(struct harness *h)
 {
 	for (uint32_t i = 0; i < h->buckets; i++)
 		for (int j = 0; j < HF_BUCKET_PINS; j++)
-			if (hf_pin_state(h->flows[i].pin[j]) == HF_PIN_TENTATIVE)
-				h->flows[i].pin[j] =
-					hf_pin_with_state(h->flows[i].pin[j], HF_PIN_ESTABLISHED);
+			h->flows[i].pin[j] = as_established(h->flows[i].pin[j]);
 }
 
 void harness_put_cluster(struct harness *h, const struct hf_cluster *cluster)
@@ -637,6 +647,23 @@ void harness_settle(struct harness *h)
 	}
 	for (uint32_t id = 1; id < h->backends->id_end; id++)
 		harness_set_host(h, id, true, true);
+}
+
+void harness_defer_pins(struct harness *h)
+{
+	h->bpf->bss->deferral.is_on = true;
+	for (uint32_t pool = 0; pool < h->config->pool_count; pool++) {
+		const uint32_t size = h->config->pools[pool].table_size;
+		struct hf_slot *slots = map_slots(h, pool);
+
+		summarise(h, pool, slots, size);
+		munmap(slots, size * sizeof(*slots));
+	}
+}
+
+void harness_flush_pins(struct harness *h)
+{
+	MUST(hf_program_flush_pins(h->bpf) == 0, "flush the pins");
 }
 
 uint16_t harness_backend_id(const struct harness *h, const char *pool, const char *backend)

@@ -85,8 +85,12 @@ void harness_set_mtu(struct harness *h, uint16_t mtu);
  * questions that wait for the agent. */
 void harness_forgive(struct harness *h);
 
-/* Confirms the pins of adopted flows, as the sweeper does. */
+/* Confirms the pins of adopted flows and of UDP flows, as the sweeper does. */
 void harness_establish(struct harness *h);
+
+/* Turns deferred pins on, with no range marked; and writes those that are queued. */
+void harness_defer_pins(struct harness *h);
+void harness_flush_pins(struct harness *h);
 
 /* Puts other nodes beside this one, all of which are reached by HARNESS_NEXTHOP_BACK. */
 struct hf_cluster;

@@ -96,6 +96,8 @@ static int load_program(struct hf_dataplane *dp, const struct hf_dataplane_setti
 		err = bpf_map__reuse_fd(dp->bpf->maps.flows, previous->flows);
 	if (!err && is_same_size)
 		err = bpf_map__reuse_fd(dp->bpf->maps.marks, previous->export_states);
+	if (!err && previous->pin_queues >= 0)
+		err = bpf_map__reuse_fd(dp->bpf->maps.pin_queues, previous->pin_queues);
 	if (!err)
 		err = lb_bpf__load(dp->bpf);
 	return err ? log_load_error(err) : 0;
@@ -122,6 +124,7 @@ static int map_shared_state(struct hf_dataplane *dp)
 		mmap_array(dp->bpf->maps.sharing, sizeof(uint64_t) * HF_SHARING_COUNTER_END);
 	dp->pool_modes = dp->bpf->bss->pool_modes;
 	dp->pin_ranges = &dp->bpf->bss->pin_ranges;
+	dp->deferral = &dp->bpf->bss->deferral;
 	dp->unreconciled_backends = dp->bpf->bss->unreconciled_backends;
 	dp->returning_backends = &dp->bpf->bss->returning_backends;
 	dp->has_filter = dp->bpf->bss->has_filter;
@@ -224,6 +227,9 @@ static int load_and_map(struct hf_dataplane *dp, const struct hf_dataplane_setti
 	/* The filter `pin_ranges` lets packets skip the flow table. It knows nothing of that
 	 * table's entries yet, so make all packets read it. */
 	hf_mark_all_pin_ranges(dp->pin_ranges);
+	/* This defers nothing, but makes packets flush what the previous program has queued. */
+	hf_deferral_mark_all(dp->deferral);
+	dp->deferral->is_on = true;
 	return update_entry(dp->bpf->maps.layout, 0, &layout, sizeof(layout));
 }
 
@@ -231,6 +237,10 @@ void hf_dataplane_close(struct hf_dataplane *dp)
 {
 	if (!dp)
 		return;
+	if (dp->attachment.bpf) { /* nobody would flush the queue of a quiet CPU */
+		dp->deferral->is_on = false;
+		hf_dataplane_flush_pins(dp);
+	}
 	if (dp->bpf) {
 		hf_dataplane_advance_epoch(dp); /* an attached program keeps forwarding */
 		/* Only a running lbnode can fragment oversized packets. */
@@ -408,6 +418,14 @@ bool hf_dataplane_has_datagram(struct hf_dataplane *dp, uint64_t datagram_key)
 void hf_dataplane_reinject(struct hf_dataplane *dp, const struct hf_held_packet *fragment)
 {
 	hf_resend(&dp->resender, dp->bpf->progs.holdfast_held, fragment);
+}
+
+void hf_dataplane_flush_pins(struct hf_dataplane *dp)
+{
+	const int err = hf_program_flush_pins(dp->bpf);
+
+	if (err)
+		hf_debug("can't write deferred pins: %s", strerror(-err));
 }
 
 /* If the map has grown, pins its extension in bpffs, so that other processes can read it. *id is

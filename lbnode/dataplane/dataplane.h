@@ -20,6 +20,7 @@
 #include <stdbool.h>
 #include <stdint.h>
 
+#include "lbnode/bpf/maps/deferral.h"
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/bpf/maps/types.h"
@@ -62,6 +63,7 @@ struct hf_dataplane {
 	/* Pointers to the program's global variables, which bpf/maps/maps.h describes: */
 	uint8_t *pool_modes;
 	struct hf_pin_ranges *pin_ranges;
+	struct hf_deferral *deferral;
 	struct hf_unreconciled_backends *unreconciled_backends;
 	struct hf_returning_backends *returning_backends;
 	uint32_t *ever_visible_services, *client_tags;
@@ -132,6 +134,9 @@ void hf_dataplane_read_connections(const struct hf_dataplane *dataplane, uint16_
 /* Copies at most `max` entries of the CPUs' caches of recent flows, and returns their number. */
 uint32_t hf_dataplane_read_flow_cache(const struct hf_dataplane *dataplane,
 				      struct hf_cached_flow *flows, uint32_t max);
+
+/* Writes the pins that CPUs have deferred. */
+void hf_dataplane_flush_pins(struct hf_dataplane *dataplane);
 
 /* Invalidates each CPU's cache of forwarding decisions (bpf/maps/flow_cache.h). Also shows the data
  * plane that lbnode is alive, and removes replaced tables from bpffs. Call this after each

@@ -98,3 +98,12 @@ int hf_program_run(const struct bpf_program *program, struct hf_frame_run *run)
 	return bpf_program__type(program) == BPF_PROG_TYPE_XDP ? run_in_xdp(fd, run)
 							       : run_in_tc(fd, run);
 }
+
+int hf_program_flush_pins(const struct lb_bpf *bpf)
+{
+	uint8_t frame[ETH_ZLEN + sizeof(uint32_t)] = { 0 };
+	struct hf_frame_run run = { frame, ETH_ZLEN, 0, frame, sizeof(frame) };
+	const int action = hf_program_run(bpf->progs.holdfast_flush, &run);
+
+	return action < 0 ? action : 0;
+}

@@ -29,4 +29,7 @@ struct hf_frame_run {
  * negative errno. */
 int hf_program_run(const struct bpf_program *program, struct hf_frame_run *run);
 
+/* Writes the deferred pins of all CPUs. Returns 0 or a negative errno. */
+int hf_program_flush_pins(const struct lb_bpf *bpf);
+
 #endif

@@ -16,6 +16,7 @@
 #include <string.h>
 #include <unistd.h>
 
+#include "lbnode/bpf/maps/deferral.h"
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/dataplane/bpffs_tables.h"
 #include "lbnode/dataplane/hooks.h"
@@ -48,7 +49,9 @@ void hf_takeover_close(struct hf_previous_flows *previous)
 		close(previous->flows);
 	if (previous->export_states >= 0)
 		close(previous->export_states);
-	previous->flows = previous->export_states = -1;
+	if (previous->pin_queues >= 0)
+		close(previous->pin_queues);
+	previous->flows = previous->export_states = previous->pin_queues = -1;
 }
 
 /* Whether the previous flow table exists and is compatible. If so, stores its version and size in
@@ -120,6 +123,8 @@ bool hf_takeover_open(const char *instance, const struct hf_layout *wanted,
 	/* The map `marks` records when each flow was sent to other nodes. */
 	previous->export_states =
 		hf_bpffs_open_map(instance, "marks", sizeof(struct hf_bucket_export_state));
+	previous->pin_queues =
+		hf_bpffs_open_map(instance, "pin_queues", sizeof(struct hf_pin_queue));
 	if (check_layout(instance, layout, wanted, previous))
 		backends = adopt_backends(instance, adopt, context);
 	if (layout >= 0)

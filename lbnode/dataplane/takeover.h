@@ -19,7 +19,7 @@ struct hf_layout hf_takeover_own_layout(const uint64_t flow_key[2], uint32_t buc
 /* The previous lbnode's flow table, and the parallel array that records when each entry was
  * exported to other nodes. */
 struct hf_previous_flows {
-	int flows, export_states; /* descriptors; -1: there are none */
+	int flows, export_states, pin_queues; /* descriptors; negative: there are none */
 	/* The table's size, and the version of its format. */
 	uint32_t buckets, version;
 };

@@ -21,6 +21,7 @@
 #include "lbnode/forwarding/forwarding.h"
 #include "lbnode/forwarding/pool_kv.h"
 #include "lbnode/forwarding/pools_clients.h"
+#include "lbnode/forwarding/pools_deferral.h"
 #include "lbnode/homes/core/list_import.h"
 #include "lbnode/plan/core/backends.h"
 #include "lbnode/sync/sync_client.h"
@@ -399,13 +400,13 @@ static void visit_pin(void *context, uint32_t bucket, uint32_t position)
 {
 	struct hf_flows *f = context;
 	const uint64_t pin = hf_pin_read(&f->sharing.buckets[bucket].pin[position]);
+	const uint64_t flow_hash = hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count);
 
 	if (hf_clients_visit(f, bucket, position))
 		return;
 	if (hf_pin_state(pin) == HF_PIN_UDP)
-		hf_pools_collect_udp_slot(f->pools,
-					  hf_pin_flow_hash(pin, bucket, f->sharing.bucket_count),
-					  hf_pin_backend(pin));
+		hf_pools_collect_udp_slot(f->pools, flow_hash, hf_pin_backend(pin));
+	hf_pools_mark_udp_exception(f->pools, flow_hash, pin);
 	hf_pin_marks_renew_and_export(f->homes, &f->sharing, bucket, position, f->tick_began);
 	hf_clients_watch_flow(f, bucket, position);
 }
@@ -414,6 +415,7 @@ static void on_pinned(void *context, uint64_t flow_hash, uint64_t pin)
 {
 	const struct hf_flows *f = context;
 
+	hf_pools_mark_udp_exception(f->pools, flow_hash, pin);
 	hf_pin_marks_add_for_pin(f->homes, flow_hash, pin);
 }
 
@@ -524,10 +526,12 @@ static void on_pins_counted(struct hf_flows *f)
 static void end_pass(struct hf_flows *f)
 {
 	const bool has_cycle_ended = !f->sweeper.pass_in_cycle;
+	const uint64_t *pins = f->sweeper.last.state;
 
 	if (has_cycle_ended) {
 		hf_pin_marks_end_cycle(f->homes);
 		hf_pools_finish_client_counts(f->pools);
+		hf_pools_end_deferral_cycle(f->pools, pins[HF_PIN_UDP] + pins[HF_PIN_UDP_NEW]);
 	}
 	hf_pools_on_udp_pass_done(f->pools, has_cycle_ended);
 	if (f->sweeper.does_pass_count)
@@ -573,6 +577,7 @@ bool hf_flows_tick(struct hf_flows *f)
 				      f->sync->status.connected || f->homes->any_pool_has_homes);
 	hf_dataplane_update_time(f->dataplane);
 	update_peer_flags(f);
+	hf_pools_tick_deferral(f->pools);
 	f->expired_udp_new = 0;
 	return hf_flows_sweep(f);
 }

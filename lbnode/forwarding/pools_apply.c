@@ -18,6 +18,7 @@
 #include "lbnode/dataplane/kernel_table.h"
 #include "lbnode/forwarding/pools.h"
 #include "lbnode/forwarding/pools_clients.h"
+#include "lbnode/forwarding/pools_deferral.h"
 #include "lbnode/forwarding/pools_internal.h"
 #include "lbnode/forwarding/spare_tables.h"
 #include "lbnode/homes/core/summary.h"
@@ -249,6 +250,8 @@ static int install_pools(struct hf_pools *p, struct staged_plan *staged, struct 
 	for (uint32_t i = 0; i < staged->pool_count; i++) {
 		if (staged->pool[i].table_fd < 0)
 			continue;
+		if (p->pool[staged->pool_ids[i]].can_defer_pins)
+			hf_pools_suspend_deferral(p);
 		/* The summary, the fast path's compact copy, describes the old table. So empty it
 		 * before that is replaced. */
 		hf_summary_clear(p->homes->pool[staged->pool_ids[i]].summary,
@@ -318,8 +321,10 @@ static int install_staged(struct hf_pools *p, struct staged_plan *staged, struct
 {
 	int err = install_pools(p, staged, now);
 
-	if (!err)
+	if (!err) {
+		hf_pools_configure_deferral(p, staged->service_table);
 		hf_pools_configure_udp(p, staged->service_table, now);
+	}
 	if (!err)
 		err = hf_pools_retain_old_services(p, staged->service_table);
 	if (!err)

@@ -75,9 +75,15 @@ void hf_pools_configure_homes(struct hf_pools *p, const struct hf_config *config
 	hf_all_homes_configure(p->homes, p->services, config_allows_homes);
 }
 
-/* Creates and installs the missing summaries of pools that have homes. Summaries come in two sizes,
- * and `are_small` selects one. After a failure, `has_summary_failed` stops further attempts until
- * the pools are configured again. */
+static bool needs_summary(const struct hf_pools *p, uint32_t id)
+{
+	return p->homes->pool[id].has_any_home ||
+	       (p->pool[id].can_defer_pins && p->has_many_udp_pins);
+}
+
+/* Creates and installs the missing summaries. Summaries come in two sizes, and `are_small` selects
+ * one. After a failure, `has_summary_failed` stops further attempts until the pools are configured
+ * again. */
 static void add_summaries(struct hf_pools *p, bool are_small)
 {
 	struct hf_outer_entry entries[SUMMARY_BATCH_MAX];
@@ -87,7 +93,7 @@ static void add_summaries(struct hf_pools *p, bool are_small)
 		struct hf_pool_homes *pool = &p->homes->pool[id];
 		int table_fd;
 
-		if (!pool->has_any_home || pool->summary || p->has_summary_failed ||
+		if (!needs_summary(p, id) || pool->summary || p->has_summary_failed ||
 		    hf_has_small_summary(pool->size) != are_small)
 			continue;
 		table_fd = hf_kernel_table_create_summary(pool->size, &pool->summary);

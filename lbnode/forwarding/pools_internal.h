@@ -55,6 +55,7 @@ struct installed_pool {
 	struct hf_address vip;	 /* VIP of one of the pool's TCP services, if it has any */
 	uint64_t name_hash;	 /* identifies the pool in KV entries; 0: its name is not known */
 	struct hf_udp_slots udp;
+	bool can_defer_pins;		  /* the pool has a service of hf_can_defer_pins() */
 	struct hf_ms client_timeout;	  /* 0: the pool is not sticky (pools_clients.h) */
 	struct hf_pool_services services; /* the pool's stateful services, for KV entries */
 	uint64_t digest;		  /* the pool's digest in the plan; 0: not in the plan */
@@ -92,6 +93,7 @@ struct hf_pools {
 	bool has_peers; /* there are other nodes that get this node's KV entries */
 	/* Creating a pool's summary (summary.h) failed; the next plan retries. */
 	bool has_summary_failed;
+	bool has_many_udp_pins; /* enough to defer them (pools_deferral.h) */
 	struct hf_dataplane *dataplane;
 	const struct hf_backends *backends;
 	struct hf_all_homes *homes;

@@ -18,6 +18,7 @@
 
 #include "lbnode/bpf/maps/service_table.h"
 #include "lbnode/forwarding/pool_kv.h"
+#include "lbnode/forwarding/pools_deferral.h"
 #include "lbnode/forwarding/pools_internal.h"
 #include "lib/packet/flow_hash.h"
 
@@ -171,7 +172,7 @@ static void merge_published_slots(struct hf_pools *p, const struct hf_kv_entry *
 
 /* Makes the slots' flags match `udp.found_anywhere`. `udp.flagged` is the set that was last
  * written. */
-static void flag_udp_slots(struct installed_pool *pool)
+static void flag_udp_slots(struct hf_pools *p, struct installed_pool *pool)
 {
 	if (pool->udp.is_flagged_valid && !memcmp(&pool->udp.found_anywhere, &pool->udp.flagged,
 						  sizeof(pool->udp.found_anywhere)))
@@ -182,6 +183,7 @@ static void flag_udp_slots(struct installed_pool *pool)
 		if (has_slot(&pool->udp.flagged, i) !=
 		    !!(pool->slots[i].flags & HF_SLOT_UDP_EXCEPTIONS))
 			pool->slots[i].flags ^= HF_SLOT_UDP_EXCEPTIONS;
+	hf_pools_mark_flagged_slots(p, pool - p->pool);
 }
 
 static bool serves_udp(const struct installed_pool *pool)
@@ -206,7 +208,7 @@ void hf_pools_read_udp_slots(struct hf_pools *p, const struct hf_kv_access *kv)
 		merge_published_slots(p, entry);
 	for (struct installed_pool *pool = p->pool; pool < end; pool++)
 		if (serves_udp(pool))
-			flag_udp_slots(pool);
+			flag_udp_slots(p, pool);
 }
 
 void hf_pools_on_udp_pass_done(struct hf_pools *p, bool has_cycle_ended)

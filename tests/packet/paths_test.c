@@ -2,7 +2,7 @@
 /*
  * A packet's way does not depend on the path that it takes through the data plane. Generated
  * packets meet generated states of slot, pin and backend: on the hot path with a cold and a warm
- * cache, on the general path, with IP options, and quoted by an ICMP error.
+ * cache, on the general path, with deferred pins, with IP options, and quoted by an ICMP error.
  *
  *	paths_test [SEED]
  */
@@ -39,7 +39,7 @@ static const char config[] =
 
 #define BACKENDS 3 /* the next id is nobody's */
 
-enum path { COLD, WARM, GENERAL, OPTIONS, QUOTED };
+enum path { COLD, WARM, GENERAL, DEFERRED, OPTIONS, QUOTED };
 
 struct state {
 	int family;
@@ -61,6 +61,8 @@ struct result {
 static struct harness h;
 static unsigned int seed;
 static uint64_t clock_ahead;
+static struct hf_slot slot; /* all are alike */
+static uint32_t deferred_pins;
 
 static uint32_t below(uint32_t n)
 {
@@ -115,11 +117,16 @@ static void generate_tables(void)
 		harness_set_down(&h, i, !below(5));
 		harness_set_host(&h, i + 1, returns, returns && below(4));
 	}
-	harness_fill_slots(&h, (struct hf_slot){ .backend = choice,
-						 .previous = below(BACKENDS + 1),
-						 .flags = below(2),
-						 .home = mode == HF_POOL_PINS_ALL ? 0 : home });
+	slot = (struct hf_slot){ .backend = choice,
+				 .previous = below(BACKENDS + 1),
+				 .flags = below(2),
+				 .home = mode == HF_POOL_PINS_ALL ? 0 : home };
+	harness_fill_slots(&h, slot);
 	h.bpf->bss->pool_modes[0] = mode;
+	h.bpf->bss->do_tables_differ[0] = !below(8);
+	if (mode == HF_POOL_PINS_ALL)
+		harness_defer_pins(&h);
+	h.bpf->bss->deferral.is_on = false;
 	if (!below(4))
 		harness_set_nexthop(&h, "p", "a", 0);
 }
@@ -203,6 +210,26 @@ static uint32_t run_general(const struct frame *f)
 	return action;
 }
 
+/* The range is marked only if the invariant demands it. */
+static uint32_t run_deferred(const struct state *s, const struct frame *f)
+{
+	struct hf_deferral *deferral = &h.bpf->bss->deferral;
+	const struct hf_flow_table table = { h.flows, h.buckets };
+	__u64 before = 0, after = 0;
+	uint32_t verdict;
+
+	deferral->mark[hf_pin_range(s->digest)] =
+		slot.flags || (s->pin && hf_pin_backend(s->pin) != slot.backend);
+	deferral->is_on = true;
+	verdict = verdict_run(&h, f);
+	deferral->is_on = false;
+	hf_flow_find(table, s->digest, &before);
+	harness_flush_pins(&h);
+	hf_flow_find(table, s->digest, &after);
+	deferred_pins += before != after;
+	return verdict;
+}
+
 static uint64_t count_flows(const struct state *s)
 {
 	return harness_service_traffic(&h, s->port - 1 + (s->family == 6 ? 4 : 0)).flows;
@@ -225,7 +252,10 @@ static struct result send_by(const struct state *s, enum path path)
 	else
 		make_packet(&f, s, s->flags, path == OPTIONS);
 	r.flows = count_flows(s);
-	r.verdict = path == GENERAL ? run_general(&f) : verdict_run(&h, &f);
+	if (path == DEFERRED)
+		r.verdict = run_deferred(s, &f);
+	else
+		r.verdict = path == GENERAL ? run_general(&f) : verdict_run(&h, &f);
 	r.flows = count_flows(s) - r.flows;
 	r.frame.length = verdict_length;
 	memcpy(r.frame.bytes, verdict_out, verdict_length);
@@ -297,6 +327,7 @@ static void all_paths_agree(void **state)
 		s = generate_state();
 		compare_paths(&s, i);
 	}
+	assert_true(deferred_pins > 20);
 	harness_close(&h);
 }
 

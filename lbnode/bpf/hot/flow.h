@@ -114,6 +114,24 @@ HF_INLINE void hf_mark_flow_pinned(const struct hf_flow *f)
 		hf_mark_pool_pin_range(&pin_ranges, f->flow_hash, f->service->pool);
 }
 
+/* Keeps the invariant of deferred pins for a pin that is about to be written. Not static, so that
+ * the verifier checks it only once. */
+__attribute__((noinline)) int hf_mark_unless_choice(const struct hf_service *service,
+						    __u64 flow_hash, __u16 backend)
+{
+	if (service && hf_can_defer_pins(service) &&
+	    hf_slot_choice(service, hf_slot_hash(flow_hash)) != backend)
+		hf_deferral_mark(&deferral, hf_pin_range(flow_hash));
+	return 0;
+}
+
+HF_INLINE void hf_mark_if_udp_exception(const struct hf_flow *f, const struct hf_service *service)
+{
+	if (deferral.is_on && service->protocol == IPPROTO_UDP &&
+	    deferral.mark[hf_pin_range(f->flow_hash)] != HF_MARK_CYCLES)
+		hf_mark_unless_choice(service, f->flow_hash, f->backend_id);
+}
+
 /* Pins a new flow to f->backend_id. If `cell` is not NULL, it holds the flow's previous pin `old`,
  * which is replaced. */
 HF_INLINE void hf_pin_new_flow(struct hf_flow *f, __u64 *cell, __u64 old)
@@ -177,9 +195,10 @@ HF_INLINE void hf_select_and_pin(struct hf_flow *f, __u64 *cell, __u64 old)
 		hf_select_by_hash(f, is_start);
 	/* Create no pin without a backend, for a stateless service, or for a reset, which no
 	 * packets follow. */
-	if (f->backend_id != HF_NO_BACKEND && !f->service->is_stateless &&
-	    !(p->tcp_flags & HF_TCP_RST))
-		hf_pin_new_flow(f, cell, old);
+	if (f->backend_id == HF_NO_BACKEND || f->service->is_stateless || p->tcp_flags & HF_TCP_RST)
+		return;
+	hf_mark_if_udp_exception(f, f->service);
+	hf_pin_new_flow(f, cell, old);
 }
 
 /* Whether other nodes may be unable to find a connection on this backend without its pin. That is

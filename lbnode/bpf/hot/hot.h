@@ -7,6 +7,7 @@
  *	hf_run_hot_path()              parses, encapsulates and sends the packet
  *	  hf_hot_get_entry()           finds the flow in the per-CPU cache (flow_cache.h)
  *	    hf_hot_fill_entry()        on a miss, finds the service and the backend
+ *	      hf_try_deferred_pin()    may forward a datagram before its pin is read (deferred.h)
  *	      hf_hot_resolve_backend() calls hf_decide(), and writes the pin
  *
  * A packet goes by its flow's pin (flow table entry) or, like most TCP packets, by its slot in the
@@ -19,6 +20,7 @@
 #define HF_LBNODE_BPF_HOT_H
 
 #include "lbnode/bpf/hot/classify.h"
+#include "lbnode/bpf/hot/deferred.h"
 #include "lbnode/bpf/tail_calls.h"
 #include "lbnode/bpf/other/vip_probe_types.h"
 #include "lib/packet/plain.h"
@@ -221,7 +223,7 @@ HF_INLINE struct hf_outcome hf_hot_fill_entry(struct hf_cached_flow *cached,
 	cached->flow_hash = f.flow_hash = hf_packet_flow_hash(p);
 	if (HF_UNLIKELY(hf_has_syn_fin_or_rst(fields)))
 		o = hf_hot_resolve_backend(cached, fields, &f, fields.bits >> 24, p->family);
-	else if (!hf_try_settled_shortcut(cached, &f, p))
+	else if (!hf_try_settled_shortcut(cached, &f, p) && !hf_try_deferred_pin(cached, &f, p))
 		o = hf_hot_resolve_backend(cached, fields, &f, 0, p->family);
 	/* Another program will handle the packet, so there is no decision to cache. */
 	if (!hf_should_continue(o))
@@ -242,7 +244,8 @@ HF_INLINE struct hf_outcome hf_hot_get_entry(struct hf_flow_cache *cache, const 
 	HF_OPAQUE(*cached);
 	if (!HF_LIKELY(hf_cache_matches(*cached, p)))
 		hf_cache_set_key(*cached, p);
-	else if (HF_LIKELY(!hf_has_syn_fin_or_rst(*fields) && hf_cache_is_valid(*cached)))
+	else if (HF_LIKELY(!hf_has_syn_fin_or_rst(*fields) &&
+			   (hf_cache_is_valid(*cached) || hf_try_queue_again(*cached))))
 		return hf_continue();
 	return hf_hot_fill_entry(*cached, *fields, p);
 }

@@ -12,6 +12,7 @@
  * - The flow's pin (flow table entry) is compared, since other CPUs change pins as well.
  * - A pin that is created later goes unnoticed. That is harmless: if the cached backend is wrong,
  *   it sends the packet back, and the node searches for the right one.
+ * - A deferred pin is not compared. Until the epoch ends, it keeps its backend and needs no update.
  * - Only the daemon, lbnode, writes services, Maglev tables, and the states and next hops of
  *   backends. It increments the global variable `epoch` after each iteration of its event loop,
  *   whatever it has done. A decision is valid only for the epoch in its entry; 0 there means none.

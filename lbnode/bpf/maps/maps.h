@@ -1,9 +1,9 @@
 /* SPDX-License-Identifier: BSD-2-Clause OR GPL-2.0-only */
 /*
  * All maps and global variables of the data plane. The daemon, lbnode, loads and fills them. A new
- * lbnode takes over only the flow table (`flows` and `marks`). It fills all other maps anew, and
- * then switches to them and to its program in one step (lbnode/dataplane/dataplane.h). Sizes that
- * lbnode sets when it loads the program are written as 1 here.
+ * lbnode takes over only the flow table (`flows`, `marks` and `pin_queues`). It fills all other
+ * maps anew, and switches to them and to its program in one step (dataplane/dataplane.h). Sizes
+ * that lbnode sets when it loads the program are written as 1 here.
  *
  * A packet goes to the backend of its flow's pin (flow table entry) or, like most TCP packets, by
  * its slot in the pool's Maglev table. If that was wrong, the backend's agent, lbhost, returns
@@ -19,6 +19,7 @@
 #include <linux/bpf.h>
 #include <bpf/bpf_helpers.h>
 #include "lbnode/bpf/maps/counters.h"
+#include "lbnode/bpf/maps/deferral.h"
 #include "lbnode/bpf/maps/filter_types.h"
 #include "lbnode/bpf/maps/flow_table.h"
 #include "lbnode/bpf/hot/outcome.h"
@@ -83,6 +84,9 @@ __u32 ever_visible_services[HF_MAX_BACKENDS] = {};
 
 /* A filter that shows which flows may have a pin (pin_ranges.h). */
 struct hf_pin_ranges pin_ranges = {};
+
+/* Which datagrams may be forwarded before their pins are read (deferral.h). */
+struct hf_deferral deferral = {};
 
 /* Whether any backend has ever returned packets, had no tunnel, or been on a link of this node.
  * lbnode derives these from `backends`. */
@@ -289,6 +293,9 @@ HF_MAP(PERCPU_ARRAY, struct hf_packet_meta, 1) seen SEC(".maps");
 
 /* One element: this CPU's flow cache (flow_cache.h). */
 HF_MAP(PERCPU_ARRAY, struct hf_flow_cache, 1) recent SEC(".maps");
+
+/* One element: this CPU's deferred pins. */
+HF_MAP(PERCPU_ARRAY, struct hf_pin_queue, 1) pin_queues SEC(".maps");
 
 /* The ring for the data plane's requests to lbnode: queries for a flow's backend (struct
  * hf_flow_query), and requests to export a pin (struct hf_urgent_export, struct

@@ -271,7 +271,8 @@ HF_INLINE __u16 hf_newer_conn_backend(const struct hf_slot *slot, __u16 pinned)
 
 /* A pool's summary is a compact copy of its first slots, an eighth or a quarter of their size, and
  * is enough for most packets. It has the home of each settled slot (homes/core/summary.h). For
- * other slots it has 0, and the slot itself must be read. */
+ * other slots it has 0, and the slot itself must be read. A pool without homes may have its choices
+ * there instead, for deferred pins. */
 #define HF_SUMMARY_SLOTS   65536
 #define HF_SUMMARY_MEMBERS 256
 struct hf_summary {
@@ -342,6 +343,13 @@ struct hf_pin_ranges {
 	__u8 renewed[HF_PIN_RANGES];
 	__u8 shift[HF_MAX_POOLS]; /* by pool id: an offset that moves the pool to another bit */
 	__u8 sweeps;		  /* lbnode's sweeps of the flow table since the last ageing */
+};
+
+/* Where pins may be deferred (deferral.h). */
+struct hf_deferral {
+	bool is_on; /* if not, nobody maintains the marks */
+	/* By hf_pin_range(): the cycles until its mark expires; 0: it has none. */
+	__u8 mark[HF_PIN_RANGES];
 };
 
 /* The maximum number of a pool's unreconciled backends. These may have connections that they have

@@ -229,8 +229,10 @@ HF_INLINE struct hf_outcome hf_target_last_resort(const struct hf_packet_meta *m
 	if (id == HF_CLIENT_UNKNOWN)
 		return hf_client_unknown();
 	flow.backend_id = id;
-	if (step->creates_pin && id)
+	if (step->creates_pin && id) {
+		hf_mark_if_udp_exception(&flow, service);
 		hf_create_pin(&flow);
+	}
 	*to = (struct hf_target){ .backend = id,
 				  .is_guess = true,
 				  .is_last_resort = !step->requests_return,

@@ -36,7 +36,8 @@ void hf_summary_set_members(struct hf_summary *summary, const struct hf_slot *sl
 	summary->is_wide = count > HF_SUMMARY_MEMBERS;
 }
 
-void hf_summary_update(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size)
+static void write_entries(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size,
+			  bool needs_home)
 {
 	uint8_t index_of[HF_MAX_BACKENDS] = { 0 };
 
@@ -45,12 +46,24 @@ void hf_summary_update(struct hf_summary *summary, const struct hf_slot *slots, 
 	for (uint32_t i = 1; i < HF_SUMMARY_MEMBERS && summary->member[i]; i++)
 		index_of[summary->member[i]] = i;
 	for (uint32_t i = 0; i < size && i < HF_SUMMARY_SLOTS; i++) {
-		const uint16_t home = slots[i].home == slots[i].backend ? slots[i].home : 0;
+		const uint16_t id =
+			!needs_home || slots[i].home == slots[i].backend ? slots[i].backend : 0;
 
 		/* Write only changes: a write evicts the cache line from all other CPUs. */
-		if (summary->is_wide && summary->wide[i] != home)
-			summary->wide[i] = home;
-		else if (!summary->is_wide && summary->narrow[i] != index_of[home])
-			summary->narrow[i] = index_of[home];
+		if (summary->is_wide && summary->wide[i] != id)
+			summary->wide[i] = id;
+		else if (!summary->is_wide && summary->narrow[i] != index_of[id])
+			summary->narrow[i] = index_of[id];
 	}
+}
+
+void hf_summary_update(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size)
+{
+	write_entries(summary, slots, size, true);
+}
+
+void hf_summary_update_choices(struct hf_summary *summary, const struct hf_slot *slots,
+			       uint32_t size)
+{
+	write_entries(summary, slots, size, false);
 }

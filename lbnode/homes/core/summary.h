@@ -28,4 +28,8 @@ void hf_summary_set_members(struct hf_summary *summary, const struct hf_slot *sl
 /* Rewrites the entries. Call it whenever the slots' homes have changed. */
 void hf_summary_update(struct hf_summary *summary, const struct hf_slot *slots, uint32_t size);
 
+/* Gives each slot an entry with its choice, whatever its home. */
+void hf_summary_update_choices(struct hf_summary *summary, const struct hf_slot *slots,
+			       uint32_t size);
+
 #endif

@@ -374,3 +374,14 @@ uint32_t hf_flow_buckets(uint32_t flows)
 {
 	return hf_config_pin_capacity(flows) / HF_BUCKET_PINS;
 }
+
+/* A datagram then reads a summary in place of its pin. That pays only if the pins don't fit the
+ * CPU's level 2 cache, and the summaries do: nine of the default size at most. */
+#define DEFERRAL_PINS_MIN  250000
+#define DEFERRAL_SLOTS_MAX 600000
+
+bool hf_should_defer_pins(uint64_t pins, uint64_t slots, bool is_deferring)
+{
+	return slots && slots <= DEFERRAL_SLOTS_MAX &&
+	       pins >= (is_deferring ? DEFERRAL_PINS_MIN / 2 : DEFERRAL_PINS_MIN);
+}

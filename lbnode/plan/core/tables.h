@@ -77,4 +77,8 @@ uint32_t hf_client_tag_of_pool(const struct hf_config_pool *pool);
 /* Returns the number of buckets of a flow table for `flows` flows. */
 uint32_t hf_flow_buckets(uint32_t flows);
 
+/* Whether deferred pins (bpf/maps/deferral.h) are faster, with so many UDP pins, and so many slots
+ * in their pools. `is_deferring` is the last result. */
+bool hf_should_defer_pins(uint64_t pins, uint64_t slots, bool is_deferring);
+
 #endif

@@ -15,6 +15,13 @@ struct hf_ms __wrap_hf_now(void)
 	return NOW;
 }
 
+/* Each node pauses for 20 s in five minutes, as if it had few pins. */
+bool __wrap_hf_should_defer_pins(uint64_t pins, uint64_t slots, bool is_deferring);
+bool __wrap_hf_should_defer_pins(uint64_t pins, uint64_t slots, bool is_deferring)
+{
+	return w.defers_pins && w.turn % SECONDS(300) >= SECONDS(20);
+}
+
 /* The caller closes a table's descriptor. */
 static int open_table(const void *memory)
 {
@@ -119,6 +126,13 @@ bool hf_dataplane_has_datagram(struct hf_dataplane *dataplane, uint64_t datagram
 
 void hf_dataplane_reinject(struct hf_dataplane *dataplane, const struct hf_held_packet *fragment)
 {
+}
+
+void hf_dataplane_flush_pins(struct hf_dataplane *dataplane)
+{
+	for (struct node *n = w.nodes; n < w.nodes + w.node_count; n++)
+		if (&n->dataplane == dataplane)
+			flush_pins(&n->maps, NOW);
 }
 
 void hf_dataplane_update_time(struct hf_dataplane *dataplane)

@@ -58,7 +58,7 @@ static void settle(void)
 }
 
 /* Any 360 seeds in a row have each combination with each kind of backends. Three rounds in seven
- * have long cycles. */
+ * have long cycles, and four seeds in five have deferred pins. */
 static struct layout choose_layout(const struct sim_seeds *options, unsigned long seed)
 {
 	const unsigned long round = seed / (BACKEND_KINDS + 1);
@@ -68,6 +68,7 @@ static struct layout choose_layout(const struct sim_seeds *options, unsigned lon
 				.has_large_pool = (seed + round) % 2,
 				.has_second_pool = round % 4 >= 2,
 				.has_long_cycles = round % 7 >= 4,
+				.defers_pins = seed % 5 != 0,
 				.are_nodes_backends = (seed + round) % 3 == 1 };
 }
 

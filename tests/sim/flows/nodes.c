@@ -10,6 +10,7 @@
 #include "lbnode/forwarding/pools_clients.h"
 #include "lib/base/mix.h"
 #include "lib/packet/flow_hash.h"
+#include "lib/packet/flow_hash.h"
 #include "tests/sim/flows/world.h"
 
 uint32_t host_of_node(const struct node *n)
@@ -298,6 +299,9 @@ void start_agent(struct node *n)
 	if (w.has_long_cycles)
 		flows->sweeper.visits_per_pass = 1;
 	hf_mark_all_pin_ranges(&n->maps.ranges);
+	hf_deferral_mark_all(&n->maps.deferral_state);
+	n->maps.deferral_state.is_on = true;
+	n->pools->has_many_udp_pins = false;
 	settled->agents.idle_timeout = HF_MS(n->node_config->timeouts.tcp_established_ms);
 	apply_config(n);
 	follow_ids(n);
@@ -331,6 +335,7 @@ static void start_machine(struct node *n)
 					      .pool_modes = n->maps.modes,
 					      .client_tags = n->maps.client_tags,
 					      .pin_ranges = &n->maps.ranges,
+					      .deferral = &n->maps.deferral_state,
 					      .unreconciled_backends = n->maps.unreconciled,
 					      .returning_backends = &n->maps.askable_backends,
 					      .do_tables_differ = n->maps.have_peers_other_tables,
@@ -420,6 +425,31 @@ static void move_homes(struct node *n)
 	n->told[AGO(0)] = tables ^ hf_pools_update_homes(n->pools, &others, &access);
 }
 
+static bool is_unmarked(const struct node *n, uint64_t flow_hash)
+{
+	return !n->maps.deferral_state.mark[hf_pin_range(flow_hash)];
+}
+
+/* The invariant of lbnode/bpf/maps/deferral.h. Only the first pool has UDP flows. */
+static void check_deferral(const struct node *n)
+{
+	if (!n->maps.deferral_state.is_on || !n->pools->pool[0].can_defer_pins)
+		return;
+	for (uint32_t i = 0; i < BUCKETS * HF_BUCKET_PINS; i++) {
+		const uint64_t pin = n->maps.buckets[i / HF_BUCKET_PINS].pin[i % HF_BUCKET_PINS];
+		uint64_t flow_hash;
+		const struct hf_slot *slot;
+
+		if (hf_pin_state(pin) != HF_PIN_UDP && hf_pin_state(pin) != HF_PIN_UDP_NEW)
+			continue;
+		flow_hash = hf_pin_flow_hash(pin, i / HF_BUCKET_PINS, BUCKETS);
+		slot = hf_pools_slot(n->pools, 0, hf_slot_hash(flow_hash));
+		must(!is_unmarked(n, flow_hash) ||
+			     (hf_pin_backend(pin) == slot->backend && !slot->flags),
+		     "the range of a UDP exception or a flagged slot is marked");
+	}
+}
+
 void run_node(struct node *n)
 {
 	n->tables[AGO(0)] = n->is_agent_stopped ? 0 : n->tables[AGO(1)];
@@ -436,7 +466,10 @@ void run_node(struct node *n)
 	    !below(15)) {
 		load_config(n);
 		apply_config(n);
+		check_deferral(n);
 	}
+	if (w.turn % 7 == 0)
+		check_deferral(n);
 	move_homes(n);
 	spread_backends(n);
 	if (w.way != BY_HASH && hf_flows_tick(n->flows))

@@ -78,6 +78,7 @@ void start_world(unsigned long seed, struct layout layout, enum way way)
 	w.backend_end = layout.has_large_pool ? BACKENDS : FEW_BACKENDS;
 	w.node_count = layout.nodes;
 	w.has_long_cycles = layout.has_long_cycles;
+	w.defers_pins = layout.defers_pins;
 	w.nodes = aligned_alloc(_Alignof(struct node), w.node_count * sizeof(*w.nodes));
 	must(w.nodes, "there is memory");
 	memset(w.nodes, 0, w.node_count * sizeof(*w.nodes));

@@ -68,6 +68,7 @@ struct layout {
 	bool has_large_pool;
 	bool has_second_pool;	 /* of the same machines, for the second TCP service */
 	bool has_long_cycles;	 /* nodes sweep as if they had millions of pins */
+	bool defers_pins;	 /* nodes defer the pins of UDP flows, however few */
 	bool are_nodes_backends; /* the first node is also the first backend, and so on */
 };
 
@@ -184,7 +185,7 @@ extern struct world {
 	int64_t last_outage;	 /* of a route, a machine or an agent, that nodes could not avoid */
 	uint32_t serving, down;	 /* a bit for each backend: by the configuration, and by checks */
 	uint32_t serving_second; /* the same for the second pool; 0: there is none */
-	bool has_long_cycles;
+	bool has_long_cycles, defers_pins;
 	bool has_node_without_lbnode; /* so tables can't be compared pool by pool */
 	const struct node *canary;
 	uint32_t canary_change; /* the bits in which its configuration differs */

@@ -46,6 +46,9 @@ static long tell_agent(const void *record, size_t size)
 #define bpf_ringbuf_submit(record, flags)	      tell_agent(record, sizeof(*(record)))
 #define bpf_ringbuf_output(ring, record, size, flags) tell_agent(record, size)
 
+#define bpf_map_lookup_percpu_elem(map, key, cpu) ((cpu) ? NULL : look_up(map, key))
+#define bpf_loop(count, callback, context, flags) for (__u32 i = 0; !callback(i, context); i++)
+
 #define hf_get_flow_table flows_in_kernel
 #include "lbnode/bpf/maps/maps.h"
 #undef hf_get_flow_table
@@ -56,6 +59,7 @@ _Static_assert(sizeof(current->noted) == sizeof(flow_history) &&
 
 #define hf_get_flow_table() ((struct hf_flow_table){ current->buckets, BUCKETS })
 #define pin_ranges	    (current->ranges)
+#define deferral	    (current->deferral_state)
 #define returning_backends  (current->askable_backends)
 #define flow_history	    current->noted
 #define hint_until_us	    current->hints
@@ -126,6 +130,8 @@ static void *look_up(void *map, const void *key)
 				       current->penalty[(__u16)index].share != NO_PENALTY
 			       ? &current->penalty[(__u16)index]
 			       : NULL;
+	if (map == &pin_queues)
+		return &current->pin_queue;
 	if (map == &nexthops)
 		return find_next_hop(index);
 	return map == &asked ? &current->asked[index] : look_up_scratch(map);
@@ -166,4 +172,12 @@ uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, struct hf_ms no
 	if (holdfast(frame) == XDP_TX)
 		memcpy(&host, frame->data, sizeof(host));
 	return host;
+}
+
+void flush_pins(struct xdp_maps *maps, struct hf_ms now)
+{
+	current = maps;
+	now_ms = now.ms;
+	young_flows_until = 0;
+	holdfast_flush();
 }

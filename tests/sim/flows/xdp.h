@@ -3,6 +3,7 @@
 #ifndef HF_TESTS_SIM_FLOWS_XDP_H
 #define HF_TESTS_SIM_FLOWS_XDP_H
 
+#include "lbnode/bpf/maps/deferral.h"
 #include "lbnode/bpf/maps/pin.h"
 #include "lbnode/bpf/maps/pin_ranges.h"
 #include "lbnode/dataplane/rings.h"
@@ -38,6 +39,8 @@ struct xdp_maps {
 	bool is_cut_off; /* from the other nodes */
 	uint8_t modes[POOLS];
 	struct hf_pin_ranges ranges;
+	struct hf_deferral deferral_state;
+	struct hf_pin_queue pin_queue;
 	uint16_t noted[1 << 18];
 	uint64_t asked[1 << 14];
 	__u64 hints[HF_HINT_BITS];
@@ -51,5 +54,7 @@ struct xdp_frame {
 
 /* Returns the host that the frame goes to; 0: none. */
 uint16_t run_xdp(struct xdp_maps *maps, struct xdp_frame *frame, struct hf_ms now);
+
+void flush_pins(struct xdp_maps *maps, struct hf_ms now);
 
 #endif

@@ -17,6 +17,7 @@ enum { CANARY, OTHER, NODES };
 
 static struct node {
 	struct hf_dataplane dataplane;
+	struct hf_deferral deferral;
 	struct hf_backends *backends;
 	struct hf_pools *pools;
 } nodes[NODES];
@@ -51,6 +52,7 @@ static void start_node(int node, const char *text)
 	assert_int_equal(config_read(text, strlen(text)), 0);
 	plan = hf_plan_of_config(config, NULL, now);
 	n->backends = hf_backends_new();
+	n->dataplane.deferral = &n->deferral;
 	n->pools = hf_pools_new(&n->dataplane, n->backends, hf_all_homes_new());
 	n->pools->services = calloc(1, sizeof(*n->pools->services));
 	for (uint32_t i = 0; i < config->pool_count; i++) {
